@@ -8,4 +8,8 @@ lazy from collections.abc import Callable
 lazy from typing import Final
 
 MUTED: Final[list[Callable[[], bool]]] = []
-"""Empty, or a function that returns whether the running process is replaying."""
+"""Empty, or functions of which the first returns whether the running process is muted.
+
+Workflows append theirs. The trial of a build mutes an `upgrade`, and inserts one that also asks the
+last.
+"""

@@ -15,6 +15,11 @@ UPGRADE = """
       panic("unlucky")
     end
     Sim.note("upgrade", "")
+    if old.points == 15 do
+      Visit.count(0)
+      spawn(fn -> Visit.count(0) end)
+      ()
+    end
     Rank { points: old.points }
   end
 """
@@ -41,9 +46,11 @@ ROOMS = {
     ".reduced": [
         ("call Wait()", "call Hold()"),
         ("cast Push(", "cast Give("),
+        ("Room.push(", "Room.give("),
         ("  Stars(Int)\n", ""),
         ("service Cache", "service Memo"),
     ],
+    ".starless": [*REQUIRED_FIELD, ("  Stars(Int)\n", "")],
     ".failing": [("    connect(turns)\n", '    connect(turns)\n    panic("no connection")\n')],
 }
 

@@ -20,6 +20,8 @@
     key_server       the process of a key
     watches          the polls that wait in a key for a change of its state
     request_options  the effect of `id:` and `after:` on a request
+    idle_keys        the sweeps that stop idle keys, and those that have never changed
+    samples          the copies of keys with which a new node tests its build
     instances        the keys of one service on this node, and the effect of each entry
     pids             the operations on the pids of keys
     transfer         slots as messages, and the flow control of a move

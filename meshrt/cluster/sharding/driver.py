@@ -27,6 +27,7 @@ from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
 from meshrt.cluster.sharding.protocol.publications import Group, Handover, Published
 from meshrt.cluster.sharding.renames import check_names
 from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.sharding.samples import check_sample
 from meshrt.cluster.sharding.services import SERVICES
 from meshrt.cluster.sharding.transfer import SlotReceiver, SlotSender
 from meshrt.cluster.sharding.trial import Trial
@@ -208,9 +209,9 @@ class Driver:
         # A peer that remembers its last connection has settled all doubts before its first marker.
         self._sent.give_up(session.name)
         member = self.agreement.peers[session.name].member
-        for service, host in self.hosts.items() if is_first and not member.level else ():
-            if host.sharded.identity in member.services and (sample := host.sample()):
-                session.connection.send(wire.ShardSample(service, *sample))
+        for host in self.hosts.values() if is_first and not member.level else ():
+            if host.sharded.identity in member.services:
+                self._peers[session.connection].sender.send_samples(host)
 
     def connection_closed(self, connection: Connection) -> None:
         """Remove a node from the view, and fail the calls that it may have held."""
@@ -323,7 +324,7 @@ class Driver:
         elif isinstance(message, wire.ShardSample):
             host = self.hosts[message.service]
             _shard_of(host, message.key)
-            host.check_sample(message.key, message.data)
+            check_sample(host, message.key, message.data)
         elif isinstance(message, wire.ShardKeys):
             host = self.hosts[message.service]
             if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):

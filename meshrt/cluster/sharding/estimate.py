@@ -1,20 +1,24 @@
-"""The cost of moving this node's keys, estimated from a sample of their states.
+"""The cost of moving this node's keys, estimated from a sample of them.
 
-The size of the states determines the number of keys in a step, whose calls wait for it. The time to
+The size of the keys determines the number of keys in a step, whose calls wait for it. The time to
 serialize them determines whether a graceful stop would finish in time.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import chain, islice
 from time import monotonic
 from typing import Final, NamedTuple
 
+from meshrt.cluster.sharding.images import DelayedCast, OutgoingTimer
 from meshrt.cluster.sharding.instance import Blocked, Dormant
 from meshrt.cluster.sharding.instances import Instances
 from meshrt.cluster.sharding.key_server import KeyServer
+from meshrt.cluster.sharding.operation_codec import encode_operation
+from meshrt.cluster.sharding.protocol.entries import Undecoded
 from meshrt.cluster.sharding.protocol.region import Instance
 from meshrt.cluster.terms.codec import Unsendable
+from meshrt.process.behaviours.service import Request
 
 STEP_BYTES: Final = 512 * 1024
 """The weight of the keys in one step, which takes about 30 ms if their states are structs."""
@@ -23,6 +27,12 @@ STEP_BYTES: Final = 512 * 1024
 # other one exits and starts a process.
 _IDLE_WEIGHT, _IDLE_SECONDS = 300, 40e-6
 _BUSY_WEIGHT, _BUSY_SECONDS = 2000, 200e-6
+# The same for each timer, monitor, group, open call or unread message of a key, besides its values.
+_RESOURCE_WEIGHT, _RESOURCE_SECONDS = 100, 10e-6
+# The seconds for each byte of those values.
+_BYTE_SECONDS: Final = 30e-9
+# The number of a key's timers, and of its unread messages, that are serialized for their mean size.
+_EXAMPLES: Final = 4
 # A move takes this many times as long as the serialization, because the receiver decodes the state.
 _DECODING_FACTOR: Final = 3
 # The assumed throughput of the network, in bytes per second.
@@ -60,6 +70,9 @@ def _sample(host: Instances) -> tuple[float, float]:
         started = monotonic()
         size = _size(host, instance)
         seconds += _DECODING_FACTOR * (monotonic() - started) + size / _BANDWIDTH
+        resources, resource_bytes = _resources(host, instance)
+        seconds += resources * _RESOURCE_SECONDS + resource_bytes * _BYTE_SECONDS
+        size += resources * _RESOURCE_WEIGHT + resource_bytes
         is_idle = not isinstance(instance, KeyServer) or (
             instance.is_simple and host.sharded.resume is None
         )
@@ -81,3 +94,33 @@ def _size(host: Instances, instance: Instance) -> int:
     with suppress(Unsendable):
         return len(host.node.terms.pack_view(state)) + instance.id_bytes
     return 0
+
+
+def _resources(host: Instances, instance: Instance) -> tuple[int, int]:
+    """Return the number of a key's resources and unread messages, and the bytes of their values."""
+    assert isinstance(instance, Blocked | Dormant | KeyServer)
+    count = instance.count_resources()
+    sizes: list[int] = []
+    for value in _examples(instance) if count else ():
+        with suppress(Unsendable):
+            sizes.append(len(host.node.terms.pack_view(value)))
+    total = count * sum(sizes) // max(len(sizes), 1)
+    member = host.memberships.of(host.pid_of(instance.key, instance.id))
+    return count + (len(member.groups) if member else 0), total
+
+
+def _examples(instance: Blocked | Dormant | KeyServer) -> Iterator[object]:
+    """Yield the values in the first timers and unread messages of a key."""
+    if isinstance(instance, Blocked):
+        for entry in instance.mailbox[:_EXAMPLES]:
+            item = entry.operation
+            yield item.fields if isinstance(item, Undecoded) else encode_operation(item)
+        return
+    for timer in instance.timers(_EXAMPLES):
+        if isinstance(timer, DelayedCast):
+            yield timer.arguments
+        else:
+            yield timer.data if isinstance(timer, OutgoingTimer) else timer.message
+    if isinstance(instance, KeyServer):
+        for message in islice(instance.process.mailbox, _EXAMPLES):
+            yield message.arguments if isinstance(message, Request) else message

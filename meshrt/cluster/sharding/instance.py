@@ -1,9 +1,11 @@
 """The parts that all instances of keys share, and the two kinds that have no process.
 
 A *dormant* key has arrived while it was idle. It gets its process at its first entry or timer. A
-*blocked* key has a state that this build cannot read, and only keeps the bytes.
+*blocked* key has a state that this build cannot read, and keeps the bytes with its mailbox.
 """
 
+from collections.abc import Iterator
+from itertools import islice
 from typing import Protocol
 
 from meshrt.cluster.sharding.callers import OpenMonitor
@@ -11,16 +13,18 @@ from meshrt.cluster.sharding.finished_ids import REPLY_BYTES, KnownIds
 from meshrt.cluster.sharding.images import (
     DelayedCast,
     Image,
+    KeyTimer,
     MailboxLimit,
     OwnTimer,
     Resource,
     TrapExit,
+    read_header,
 )
 from meshrt.cluster.sharding.memberships import Memberships
 from meshrt.cluster.sharding.protocol.agreement import Agreement
-from meshrt.cluster.sharding.protocol.entries import Entry
+from meshrt.cluster.sharding.protocol.entries import Down, Entry, Notification, PidOperation
 from meshrt.cluster.sharding.protocol.ownership import Key
-from meshrt.cluster.sharding.protocol.region import Instance, Region
+from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Region
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.sharding.services import Sharded
@@ -169,6 +173,25 @@ class Dormant(_Passive):
         """The approximate size of the key's request ids and their replies."""
         return sum(len(item.data) for item in self.image.resources if isinstance(item, KnownIds))
 
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether this build's `init` would reproduce the key, and its pid is not exposed."""
+        digest = self.image.init_digest
+        return not self.has_changed and digest != "" and digest == self.host.sharded.init_digest
+
+    @property
+    def has_timers(self) -> bool:
+        """Whether `timers` may yield anything."""
+        return self._timer is not None
+
+    def timers(self, limit: int) -> Iterator[KeyTimer]:
+        """Yield up to `limit` of the key's timers and delayed casts."""
+        return islice((item for item in self.image.resources if isinstance(item, KeyTimer)), limit)
+
+    def count_resources(self) -> int:
+        """Return the number of things that move with the state."""
+        return len(self.image.resources) + len(self.monitors or ())
+
     def release(self) -> Image:
         """Cancel the timer that would wake the key, and return the image."""
         if self._timer is not None:
@@ -190,9 +213,12 @@ class Dormant(_Passive):
 
 
 class Blocked(_Passive):
-    """A key whose serialized state `data` this build cannot read, for the reason `problem`."""
+    """A key whose serialized state `data` this build cannot read, for the reason `problem`.
 
-    __slots__ = ("data", "is_failing", "problem")
+    `mailbox` has its casts and messages, in the order in which a later build gets them.
+    """
+
+    __slots__ = ("_limit", "data", "is_failing", "mailbox", "problem")
 
     status = "blocked"
 
@@ -201,12 +227,32 @@ class Blocked(_Passive):
         self.data = saved.data
         self.is_failing = saved.is_failing
         self.problem = problem
+        self.mailbox: list[Entry] = []
+        # The region delivers the old mailbox next, which the key has accepted already.
+        arriving = sum(entry.request is None for entry in saved.mailbox)
+        self._limit = max(read_header(saved.data).mailbox_limit or MAX_WAITING, arriving)
+
+    def keep(self, entry: Entry) -> bool:
+        """Add an entry that expects no reply to the mailbox. Return False if that is full."""
+        is_system = isinstance(entry.operation, Down | Notification)
+        if has_room := is_system or len(self.mailbox) < self._limit:
+            self.mailbox.append(entry)
+        return has_room
+
+    def count_resources(self) -> int:
+        """Return the number of things that move with `data`."""
+        return len(self.mailbox) + len(self.monitors or ())
 
     def move(self) -> None:
         """Exit with the unchanged state."""
-        saved = Saved(self.id, self.born, 0, [], self.data, True, self.is_failing)
+        saved = Saved(self.id, self.born, 0, self.mailbox, self.data, True, self.is_failing)
         self.host.on_exit(self, saved, MOVED)
 
     def discard(self) -> None:
         """Exit, and drop the state."""
-        self.host.on_exit(self, stopped(self, []), CONFLICT)
+        self.stop(CONFLICT)
+
+    def stop(self, reason: Reason) -> None:
+        """Exit with `reason`. As after any stop, the key's next process gets the casts."""
+        casts = [entry for entry in self.mailbox if not isinstance(entry.operation, PidOperation)]
+        self.host.on_exit(self, stopped(self, casts), reason)

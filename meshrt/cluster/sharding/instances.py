@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Callable
-from contextlib import suppress
 from functools import partial
 from time import monotonic, time_ns
 from typing import Final
@@ -14,26 +13,28 @@ from meshrt.cluster.remote.service_requests import (
     cast_refusal,
 )
 from meshrt.cluster.sharding.callers import Callers, KeyCaller, OpenMonitor
+from meshrt.cluster.sharding.idle_keys import IdleKeys
 from meshrt.cluster.sharding.images import Image, UnreadableState, decode_image, encode_image
-from meshrt.cluster.sharding.instance import Blocked, Dormant, KeyInstance, stopped
+from meshrt.cluster.sharding.instance import Blocked, Dormant, KeyInstance
 from meshrt.cluster.sharding.key_server import KeyServer, PollHandler
 from meshrt.cluster.sharding.memberships import Memberships
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.entries import Entry
-from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key
+from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.region import Instance, Loss, Region
 from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Snapshot
 from meshrt.cluster.sharding.request_ids import OpenRequest
 from meshrt.cluster.sharding.request_options import WithOptions, id_refusal
 from meshrt.cluster.sharding.router import Router
+from meshrt.cluster.sharding.samples import timer_problem
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.stopped_ids import StoppedIds
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.ask import refusal_of
-from meshrt.process.behaviours.call_failure import BlockedRefusal, CallFailed, Refusal
+from meshrt.process.behaviours.call_failure import OVERLOADED, BlockedRefusal, CallFailed, Refusal
 from meshrt.process.behaviours.delayed_messages import Delivery, schedule
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
 from meshrt.process.behaviours.token_backlog import NO_ROOM, label_of
@@ -47,8 +48,6 @@ from meshrt.process.core.system_messages import SystemMessage
 from meshrt.process.core.unique_ids import new_id
 lazy from meshrt.cluster.node.driver import Node
 
-# The number of keys that the search for idle ones visits before other processes run.
-_SWEEP_BATCH: Final = 2000
 # The seconds for which a restarted key must run before it gets the rest of a long backlog.
 _BACKLOG_DELAY: Final = 0.02
 
@@ -94,7 +93,7 @@ class Instances:
         self.report = Reporter()
         self._on_change = on_change
         self._callers = Callers(node, router)
-        self._is_sweeping = False
+        self._idle_keys = IdleKeys(self)
 
     def pid_of(self, key: Key, id_: int) -> KeyPid:
         """Return the pid of the key `key` with the ID `id_`."""
@@ -108,13 +107,13 @@ class Instances:
 
     def start(self, key: Key, shard: int) -> KeyInstance:
         """Start a key from `init`, with a new ID."""
-        self._schedule_sweep()
+        self._idle_keys.add(key, has_changed=False)
         return KeyServer(self, key, shard, Snapshot(new_id(), time_ns(), 0, [])).spawn()
 
     def restore(self, key: Key, shard: int, saved: Saved) -> KeyInstance | None:
         """Continue a key. Return None if it must wait until another node can take it."""
         sharded = self.sharded
-        self._schedule_sweep()
+        self._idle_keys.add(key, has_changed=saved.has_changed)
         if saved.problem is None:
             try:
                 image = decode_image(self.node.terms, sharded, saved.data)
@@ -122,6 +121,8 @@ class Instances:
                 saved.problem = str(error)
         if saved.problem is not None:
             return self._restore_unreadable(key, shard, saved, saved.problem)
+        if image.resources and self._returns_for_timer(key, saved, image):
+            return None
         if self.has_dormancy and sharded.resume is None and Dormant.suits(image):
             return Dormant(self, key, shard, saved, image)
         if image.upgrade is not None and self.trial.is_returning(sharded):
@@ -131,29 +132,13 @@ class Instances:
             self.trial.await_key(server)
         return server
 
-    def sample(self) -> tuple[Key, bytes] | None:
-        """Return a key with a copy of its serialized state, or None if no key has a usable one."""
-        for instance in () if self.trial.has_failed else self.region.running.values():
-            if isinstance(instance, Dormant):
-                state = instance.image.state
-            elif isinstance(instance, KeyServer) and instance.has_state:
-                state = instance.state
-            else:
-                continue
-            with suppress(Unsendable):
-                return instance.key, encode_image(
-                    self.node.terms, self.sharded, Image(state, [], 0)
-                )
-            break
-        return None
-
-    def check_sample(self, key: Key, data: bytes) -> None:
-        """Tell the trial if this build cannot read a peer's `sample`."""
-        if not (self.trial.has_passed or self.sharded.discards):
-            try:
-                decode_image(self.node.terms, self.sharded, data)
-            except UnreadableState as error:
-                self.trial.on_unreadable_sample(self.sharded.title(key), str(error))
+    def _returns_for_timer(self, key: Key, saved: Saved, image: Image) -> bool:
+        """Fail the trial if this build would drop a timer. Return whether the key goes back."""
+        if self.trial.has_passed or saved.is_blocked or self.sharded.discards:
+            return False
+        if (problem := timer_problem(self, image.resources)) is not None:
+            self.trial.on_unreadable(self.sharded.title(key), problem)
+        return problem is not None and self.trial.is_returning(self.sharded)
 
     def _restore_unreadable(
         self, key: Key, shard: int, saved: Saved, problem: str
@@ -275,6 +260,10 @@ class Instances:
             self._invoke(instance, entry, operation)
         elif isinstance(operation, ops.Cancel):
             self._callers.cancel(entry, operation)
+        elif isinstance(instance, Blocked) and _can_wait(entry):
+            self._keep(instance, entry)
+        elif isinstance(operation, ops.Undecoded) and not isinstance(instance, Blocked):
+            self.refuse(entry, Refusal(f"refused: {operation.problem} in an argument"))
         elif not isinstance(instance, KeyServer | Dormant | Blocked) or (
             isinstance(operation, ops.PidOperation) and operation.id != instance.id
         ):
@@ -302,11 +291,12 @@ class Instances:
                     return f"{NO_ROOM} `{label.token}` has a request for a key that moves or stops"
         return None
 
-    def _add_watcher(self, instance: KeyInstance, entry: Entry) -> None:
-        if (caller := self._callers.of(entry, 0)).is_waiting:
-            if instance.monitors is None:
-                instance.monitors = {}
-            OpenMonitor(caller, instance.monitors)
+    def _add_watcher(self, instance: KeyInstance, entry: Entry) -> OpenMonitor | None:
+        if not (caller := self._callers.of(entry, 0)).is_waiting:
+            return None
+        if instance.monitors is None:
+            instance.monitors = {}
+        return OpenMonitor(caller, instance.monitors)
 
     def _accept_at_address(self, server: KeyServer, request: OpenRequest, entry: Entry) -> None:
         """Perform an entry for the reply address of a call with an `id:`."""
@@ -320,8 +310,9 @@ class Instances:
                 self._confirm(entry, accept_delivery(address, fields, entry.context))
             case ops.Exit(_, sender, kind, text):
                 address.exit(sender, Reason(kind, text), linked=False)  # type: ignore[arg-type]
-            case ops.Monitor():
-                self._add_watcher(server, entry)
+            case ops.Monitor(number):
+                if (monitor := self._add_watcher(server, entry)) is not None:
+                    server.extras.address_monitors.setdefault(number, []).append(monitor)
             case _:
                 self.refuse(entry, "noproc: the process is a reply address")
 
@@ -352,7 +343,8 @@ class Instances:
         elif caller is not None and not caller.is_waiting:
             self.node.cancel_call(None, 0)
         elif scheduler.running is process and not server.has_state and process.mailbox:
-            server.init_casts += (process.mailbox[-1],)
+            server.init_casts = server.init_casts or set()
+            server.init_casts.add(process.mailbox[-1])
 
     def _perform(self, server: KeyServer, entry: Entry) -> None:
         process = server.process
@@ -420,16 +412,23 @@ class Instances:
                 # This is the query of `Process.alive`.
                 self._confirm(entry, None)
             case operation:
-                blocked.is_used |= operation.starts_key
                 title = self.sharded.title(blocked.key)
                 text = f"{title} is blocked, because this build cannot read its state"
                 has_run = isinstance(operation, ops.OpenCall)
                 reason = f"exit: {text}" if has_run else BlockedRefusal(f"refused: {text}")
                 self.refuse(entry, reason)
 
+    def _keep(self, blocked: Blocked, entry: Entry) -> None:
+        operation = entry.operation
+        if isinstance(operation, ops.Publication):
+            # It has its place among the other messages, and no longer depends on a round.
+            operation = ops.Message(operation.id, operation.message)
+        if not blocked.keep(Entry(operation, context=entry.context)):
+            self.refuse(entry, OVERLOADED)
+
     def _stop_blocked(self, blocked: Blocked, reason: Reason) -> None:
         self.state_lost(blocked.key, "incompatible", "the blocked key has been stopped")
-        self.on_exit(blocked, stopped(blocked, []), reason)
+        blocked.stop(reason)
 
     def resume_later(self, key: Key) -> None:
         """Call `Region.resume` soon, unless the instance of `key` has exited by then."""
@@ -455,40 +454,7 @@ class Instances:
                 subject = f"request `{operation.handler[1]}`"
             self.report(f"{self.sharded.name}: {subject} dropped: {CallFailed(reason).text}")
 
-    # -------------------------------------------------------------------------------- idle keys
 
-    def _schedule_sweep(self) -> None:
-        if self.sharded.idle and not self._is_sweeping:
-            self._is_sweeping = True
-            scheduler.timers.start(monotonic() + self.sharded.idle / 1000, lambda _: self._sweep(0))
-
-    def _sweep(self, first: int) -> None:
-        """Stop the keys from the shard `first` on that have been idle since the previous sweep."""
-        visited = 0
-        for shard in range(first, SHARDS):
-            if visited > _SWEEP_BATCH:
-                scheduler.post(partial(self._sweep, shard))
-                return
-            visited += len(self.region.by_shard[shard])
-            for instance in [*self.region.by_shard[shard].values()]:
-                assert isinstance(instance, KeyServer | Dormant | Blocked)
-                if not (isinstance(instance, Blocked) or instance.is_idle):
-                    # The idle time begins when the last watcher leaves, or the last call ends.
-                    instance.is_used = True
-                elif instance.is_used:
-                    instance.is_used = False
-                else:
-                    self._stop_idle(instance)
-        self._is_sweeping = False
-        if self.region.running:
-            self._schedule_sweep()
-
-    def _stop_idle(self, instance: KeyServer | Dormant | Blocked) -> None:
-        if isinstance(instance, Blocked):
-            self._stop_blocked(instance, NORMAL)
-        elif isinstance(instance, KeyServer):
-            instance.stop_idle()
-        elif self.sharded.service.terminate is None and not instance.id_bytes:
-            instance.stop(NORMAL)
-        else:
-            self.wake(instance).stop_idle()
+def _can_wait(entry: Entry) -> bool:
+    """Return whether a blocked key keeps an entry. A client's cast fails, like a call."""
+    return entry.request is None and not isinstance(entry.operation, ops.Exit | ops.Stop)

@@ -8,7 +8,8 @@ between two handlers. However the process exits, it returns its mailbox to the r
 """
 
 from collections import deque
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
+from itertools import islice
 from time import monotonic
 from types import GeneratorType
 from typing import Any, Final
@@ -17,7 +18,7 @@ from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.callers import KeyCaller, OpenMonitor
 from meshrt.cluster.sharding.delayed_casts import DelayedCasts
 from meshrt.cluster.sharding.finished_ids import KnownIds
-from meshrt.cluster.sharding.images import DelayedCast, Image, OpenId, Resource
+from meshrt.cluster.sharding.images import DelayedCast, Image, KeyTimer, OpenId, Resource
 from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
 from meshrt.cluster.sharding.protocol import entries as ops
 from meshrt.cluster.sharding.protocol.ownership import Key
@@ -92,12 +93,13 @@ class _Extras:
         stopping: The linked processes that have been told to stop.
         is_failing: Whether the last run of `resume` has panicked.
         is_overdue: Whether a move must no longer wait for linked processes and sockets.
+        address_monitors: The monitors on each reply address of the key. Some may be closed.
         deletion: The stop request of `Service.delete`, if a handler has called that.
         was_idle: Whether the key stops because of `idle:`.
     """
 
     __slots__ = (
-        *("casts", "deletion", "ids", "was_idle"),
+        *("address_monitors", "casts", "deletion", "ids", "was_idle"),
         *("attached", "backoff", "exits", "is_failing", "is_overdue", "needs_resume", "stopping"),
         *("panic_callbacks", "timer_limit", "timers"),
     )
@@ -109,6 +111,7 @@ class _Extras:
         self.exits: dict[int, Reason] = {}
         self.panic_callbacks: dict[Callable[[Process], object], None] = {}
         self.stopping: list[Process] = []
+        self.address_monitors: dict[int, list[OpenMonitor]] = {}
         self.backoff = Backoff()
         self.casts: DelayedCasts | None = None
         self.ids: RequestIds | None = None
@@ -122,7 +125,7 @@ class KeyServer(Server):
     Attributes:
         has_state: Whether `state` is set, after `init` or a move and any `upgrade`.
         clock_offset: The nanoseconds by which the key's `Timer.now_ms` is ahead of the node's.
-        init_casts: The requests that `init` has sent to its own key.
+        init_casts: The requests that `init` has sent to its own key, or None.
     """
 
     __slots__ = (
@@ -149,7 +152,7 @@ class KeyServer(Server):
         self.clock_offset = 0
         self.has_state = self.is_closing = False
         self.is_used = True
-        self.init_casts: tuple[Request, ...] = ()
+        self.init_casts: set[Request] | None = None
         self._extras: _Extras | None = None
         # The image whose resources the process has yet to restore.
         self._image: Image | None = None
@@ -190,6 +193,33 @@ class KeyServer(Server):
         is_plain = process.count_observers() == 1 and not process.held_monitors()
         return process.waiting and is_plain and not self.requests and self._extras is None
 
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether this build's `init` would reproduce the key, and its pid is not exposed."""
+        return not (self.has_changed or self.process.is_exposed)
+
+    @property
+    def has_timers(self) -> bool:
+        """Whether `timers` may yield anything."""
+        extras = self._extras
+        has_own = self.process in scheduler.timers.by_receiver
+        return has_own or (extras is not None and bool(extras.timers or extras.casts))
+
+    def timers(self, limit: int) -> Iterator[KeyTimer]:
+        """Yield copies of up to `limit` delayed casts, own timers and other timers each."""
+        yield from islice(migration.own_timers(self.process), limit)
+        if (extras := self._extras) is not None:
+            yield from islice(extras.casts or (), limit)
+            copies = (migration.copy_timer(self.host.node, timer) for timer in extras.timers)
+            yield from islice(filter(None, copies), limit)
+
+    def count_resources(self) -> int:
+        """Return the number of things that move with the state or end in a move, besides ids."""
+        count = migration.count_resources(self.host.node, self.process) + len(self.monitors or ())
+        if (extras := self._extras) is not None:
+            count += len(extras.timers) + len(extras.attached) + len(extras.casts or ())
+        return count + len(self.requests) + len(self.process.mailbox)
+
     # ------------------------------------------------------------------------------------ start
 
     def spawn(self, image: Image | None = None, saved: Saved | None = None) -> KeyServer:
@@ -197,6 +227,9 @@ class KeyServer(Server):
         process = self.process = spawn_unowned(_run, self, saved)
         process.role = self
         process.key_pid = KeyPid(self.service.stored_name, self.key, self.id)
+        # A key that another `init` has started must stay as well, so it counts as exposed.
+        digest = self.host.sharded.init_digest
+        process.is_exposed = not digest or (image is not None and image.init_digest != digest)
         ORIGINS[process.number] = process.key_pid
         process.at_exit(self.on_exit)
         if image is not None:
@@ -259,7 +292,7 @@ class KeyServer(Server):
         if image.upgrade is not None:
             assert saved is not None
             try:
-                state = yield from _apply(image.upgrade, me, image.state)
+                state = yield from apply_to_state(image.upgrade, me, image.state)
             except (Exception, ExitSignal) as failure:
                 if (reason := self._report_failure(me, failure)) is None:
                     raise
@@ -280,7 +313,7 @@ class KeyServer(Server):
         """Free the queues of the first request, which take a fifth of the memory of a key."""
         if self.process.waiting and self.process.mailbox.__class__ is deque:
             self.process.mailbox = EMPTY
-            self.init_casts = ()
+            self.init_casts = None
             self.requests = {**self.requests}
 
     # ----------------------------------------------------------------------------------- panics
@@ -404,8 +437,9 @@ class KeyServer(Server):
         for process in stop_linked(me):
             extras.stopping.append(process)
             process.at_exit(self.wake)
-        while not extras.is_overdue and any(process.alive for process in extras.stopping):
-            yield from self._wait(me)
+        for process in extras.stopping:
+            while process.alive and not extras.is_overdue:
+                yield from self._wait(me)
         extras.stopping.clear()
 
     @preemptible_in_callback
@@ -425,7 +459,7 @@ class KeyServer(Server):
             self._request_resume()
             me.send_first(closing)
             return state
-        state = yield from _apply(function, me, state)
+        state = yield from apply_to_state(function, me, state)
         extras.is_failing = False
         self.host.trial.on_resumed(self)
         return state
@@ -517,8 +551,8 @@ class KeyServer(Server):
         return None if ids is None else ids.addresses.get(number)
 
     def _on_address_exit(self, number: int, reason: Reason) -> None:
-        for monitor in [*(self.monitors or ())]:
-            if monitor.caller.entry.operation == ops.Monitor(number):
+        for monitor in self.extras.address_monitors.pop(number, ()):
+            if monitor in (self.monitors or ()):
                 monitor.notify(reason)
 
     def _restore_requests(self, resources: list[Resource]) -> None:
@@ -600,9 +634,11 @@ class KeyServer(Server):
         while sockets := [item for item in extras.attached if not isinstance(item, Subscription)]:
             for session in sockets:
                 session.end(MOVED.text)
-            if extras.is_overdue:
-                return
-            yield from self._wait(me)
+            for session in sockets:
+                while session in extras.attached:
+                    if extras.is_overdue:
+                        return
+                    yield from self._wait(me)
 
     def _save(self, me: Process) -> Snapshot:
         extras = self._extras
@@ -616,7 +652,9 @@ class KeyServer(Server):
         if inherited := self.host.stopped_ids.take(self.key):
             # The key has had no request with an id since it has started again.
             resources.append(inherited.capture())
-        snapshot = self.host.save(self, Image(self.state, resources, self.clock_offset))
+        digest = self.host.sharded.init_digest if self.is_unchanged else ""
+        image = Image(self.state, resources, self.clock_offset, None, digest)
+        snapshot = self.host.save(self, image)
         if isinstance(snapshot, Saved):
             snapshot.is_failing = extras is not None and extras.is_failing
             me.on_terminate = None
@@ -665,7 +703,7 @@ class KeyServer(Server):
             if not isinstance(message, Request):
                 if is_saved:
                     self._mailbox.append(ops.Entry(self._operation_of(message)))
-            elif message in self.init_casts and not is_saved:
+            elif not is_saved and message in (self.init_casts or ()):
                 # The next `init` sends it again, so one that stops the key would never end.
                 continue
             elif isinstance(message.handler, StopHandler):
@@ -759,7 +797,10 @@ def _resume(me: Any, state: object) -> Generator[Any, Any, object]:
 
 
 @preemptible_in_callback
-def _apply(function: Callable[..., Any], me: Process, state: object) -> Generator[Any, Any, object]:
+def apply_to_state(
+    function: Callable[..., Any], me: Process, state: object
+) -> Generator[Any, Any, object]:
+    """Call `upgrade` or `resume`, whether or not it suspends, and return the new state."""
     result = function(me, state)
     return (yield from result) if result.__class__ is GeneratorType else result
 

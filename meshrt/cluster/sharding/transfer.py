@@ -16,14 +16,14 @@ from typing import Final
 from meshrt.cluster.sharding.instances import Instances
 from meshrt.cluster.sharding.moves import SentMoves
 from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
-from meshrt.cluster.sharding.protocol.entries import Entry, Operation
+from meshrt.cluster.sharding.protocol.entries import Entry, Operation, Undecoded
 from meshrt.cluster.sharding.protocol.ownership import Key
 from meshrt.cluster.sharding.protocol.publications import Floors, Group, Handover, PublicationLog
 from meshrt.cluster.sharding.protocol.slots import Lost, Saved, Slot, Snapshot, Stopped
+from meshrt.cluster.sharding.samples import take_samples
 from meshrt.cluster.terms.codec import MAX_ARRAY, UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire import messages as wire
-from meshrt.process.behaviours.call_failure import Refusal
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
 lazy from meshrt.cluster.node.driver import Node
@@ -132,6 +132,12 @@ class SlotSender:
         self._connection.send(wire.ShardSlot(service, key, record, number))
         self._credit -= _SLOT_BYTES
 
+    def send_samples(self, host: Instances) -> None:
+        """Send copies of some keys, with which a new node tests its build."""
+        service = host.sharded.service.stored_name
+        for key, data in take_samples(host):
+            self._connection.send(wire.ShardSample(service, key, data))
+
     def _hand_over(
         self, host: Instances, key: Key, saved: Saved, floors: Floors
     ) -> wire.WireSnapshot:
@@ -167,9 +173,8 @@ class SlotSender:
             entries.append(entry)
             if handover.is_left_out(entry):
                 continue
-            kind, fields = encode_operation(entry.operation)
             try:
-                data = self._node.terms.pack(fields)
+                kind, data = self._encode(entry.operation)
                 if len(data) > wire.MAX_MESSAGE - _ENVELOPE:
                     raise Unsendable(f"{len(data)} bytes")
             except Unsendable as error:
@@ -188,6 +193,13 @@ class SlotSender:
             self._credit -= len(data)
         if batch:
             yield batch
+
+    def _encode(self, operation: Operation) -> tuple[str, bytes]:
+        """Return the kind and the serialized fields of an operation. Raises `Unsendable`."""
+        if isinstance(operation, Undecoded):
+            return operation.kind, operation.fields
+        kind, fields = encode_operation(operation)
+        return kind, self._node.terms.pack(fields)
 
 
 def _is_plain(host: Instances, key: Key, slot: Slot, saved: Saved) -> bool:
@@ -217,7 +229,7 @@ class SlotReceiver:
         match message:
             case wire.ShardEntries():
                 entries = parts.mailbox if message.is_mailbox else parts.waiting
-                entries += filter(None, (self._entry_of(host, item) for item in message.entries))
+                entries += map(self._entry_of, message.entries)
             case wire.ShardGroups():
                 parts.groups += [(group.text, group.type) for group in message.groups]
             case wire.ShardSlot():
@@ -241,7 +253,7 @@ class SlotReceiver:
             host.region.on_slot(self._name, key, [], saved)
         SHARDED_MOVES.add((host.sharded.service.name, "in"), len(message.keys))
 
-    def _entry_of(self, host: Instances, item: wire.WaitingEntry) -> Entry | None:
+    def _entry_of(self, item: wire.WaitingEntry) -> Entry:
         cluster = self._node.cluster
         is_local = (item.sender.name, item.sender.creation) == (cluster.name, cluster.creation)
         sender = None if is_local else item.sender
@@ -249,8 +261,7 @@ class SlotReceiver:
         try:
             entry.operation = decode_operation(item.kind, self._node.terms.decode(item.fields))
         except UnknownType as error:
-            host.refuse(entry, Refusal(f"refused: {describe_unknown(error.name)} in an argument"))
-            return None
+            entry.operation = Undecoded(item.kind, item.fields, describe_unknown(error.name))
         return entry
 
     def _on_slot(

@@ -6,8 +6,8 @@ not exit, because it may have the only copy of a state. A node that has been rea
 keys, or two builds would pass them back and forth. Neither does one that has upgraded a state,
 because the other nodes could not read the result.
 
-If a service has few keys, a node's share may be empty. Each peer therefore also sends it a copy of
-one state, which it must be able to read too.
+If a service has few keys, a node's share may be empty. Each peer therefore also sends it copies of
+some keys, which it must be able to use too. See `samples`.
 """
 
 from collections.abc import Callable, Iterable
@@ -70,6 +70,8 @@ class Trial:
         # The message of the last panic in `resume`, for each arriving key that has had one.
         self._panics: dict[Arriving, str] = {}
         self._last_arrival = -inf
+        # The samples whose `upgrade` is running.
+        self._samples: dict[Arriving, None] = {}
         # The title of a key whose sample is unreadable, and the problem.
         self._bad_sample: tuple[str, str] | None = None
         self._panics_since = inf
@@ -108,7 +110,16 @@ class Trial:
 
     def on_unreadable_sample(self, title: str, problem: str) -> None:
         """Fail the trial at its end, because a copy of the state of `title` is unreadable."""
-        self._bad_sample = title, problem
+        self._bad_sample = self._bad_sample or (title, problem)
+
+    def await_sample(self, sample: Arriving) -> None:
+        """Take no further keys until `on_sample_checked(sample)`."""
+        self._samples[sample] = None
+
+    def on_sample_checked(self, sample: Arriving) -> None:
+        """Stop waiting for the `upgrade` of a sample."""
+        del self._samples[sample]
+        self._on_change()
 
     def on_unreadable(self, title: str, problem: str) -> None:
         """Fail the trial, unless it is over, because the state of the key `title` is unreadable."""
@@ -134,6 +145,9 @@ class Trial:
 
     def commit_upgrade(self, sharded: Sharded) -> bool:
         """Return whether a key may use the result of its `upgrade`, which cannot be undone."""
+        if self._bad_sample is not None:
+            # The trial is going to fail, and the node must still be able to return its keys then.
+            self.on_unreadable(*self._bad_sample)
         if self.is_returning(sharded):
             return False
         self._has_upgraded = True
@@ -146,7 +160,8 @@ class Trial:
         agreement = self._agreement
         if not self._is_program_ready:
             self._is_program_ready = Readiness(includes_join=False).health().status == "ready"
-        agreement.is_ready = self._is_program_ready and not (self._failure or self._panics)
+        has_obstacle = self._failure or self._panics or self._samples
+        agreement.is_ready = self._is_program_ready and not has_obstacle
         if self._failure is not None and not self._has_upgraded:
             agreement.update(replace(agreement.member, level=0))
 
@@ -187,6 +202,8 @@ class Trial:
             return "it takes its keys only when the rest of the program is ready"
         for key, text in self._panics.items():
             return f"`resume` of {key.title} has panicked: {printable(text)}. Its requests wait"
+        for sample in self._samples:
+            return f"it is testing its `upgrade` on a copy of {sample.title}"
         has_share = agreement.opened_level == SHARDS and agreement.member.level == SHARDS
         if not agreement.peers or not agreement.member.services:
             has_share = agreement.is_settled

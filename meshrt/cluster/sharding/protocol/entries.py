@@ -75,6 +75,18 @@ class Cancel(Operation):
 
 
 @dataclass(slots=True)
+class Undecoded(Operation):
+    """An operation in a slot whose serialized `fields` have a type that this build lacks.
+
+    It travels on unchanged if its key is blocked or leaves. Otherwise it fails with `problem`.
+    """
+
+    kind: str
+    fields: bytes
+    problem: str
+
+
+@dataclass(slots=True)
 class PidOperation(Operation):
     """An operation on the pid of a key. It has no effect unless the key runs with the ID `id`."""
 

@@ -1,7 +1,7 @@
 # Deployments of other builds, and the readiness of a new node. `builds.py` defines the builds.
 
 from Machines import admin, await_notes, begin, duration, host, host_settings, is_ready, metric
-from Machines import notes, observe, observer, on_web, outcome, start
+from Machines import notes, observe, observer, on_web, outcome, replace, start
 from Rooms import Cache, Game, Room, Visit, all_rooms
 
 fn ids() = (0..12).to_list()
@@ -71,6 +71,89 @@ test("a node without a share is not ready either if it cannot read the only key"
   end)
 end
 
+# Deploy `build` under names of which most get no share, and expect each to report `text`.
+fn assert_all_fail(build :: String, text :: String) do
+  for name in ["b", "c", "d", "e"] do
+    deploy(name, Sim.build(build))
+    await_reason(name, text)
+    Sim.stop(name)
+  end
+end
+
+test("a node without a share is not ready if upgrade panics for the only changed key") do
+  Sim.run(fn ->
+    Sim.allow_panic("unlucky")
+    start(["a"])
+    on_web(fn -> (ids().map(fn id -> Room.limit(id, 9) end), Room.add(20, 13)) end)
+    assert_all_fail(".upgraded", "Rooms.Room(20): its `upgrade` has panicked: unlucky")
+    assert_eq((on_web(fn -> Room.add(20, 0) end), add_to_all(0)), (13, [Ok(0)]))
+  end)
+end
+
+test("the upgrade of a sample has no effects, and does not commit the node") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> Room.add(0, 15) end)
+    let without_share = ["b", "c", "d", "e"].filter(fn name ->
+      deploy(name, Sim.build(".upgraded"))
+      await_ready(name)
+      rooms_on(name) == 0.0
+    end)
+    Timer.sleep(100)
+    let upgrades = if rooms_on("a") == 0.0 do
+      1
+    else
+      0
+    end
+    assert(without_share.length() >= 2)
+    assert_eq((notes("upgrade").length(), notes("counted").length()), (upgrades, 2 * upgrades))
+  end)
+end
+
+test("a node is not ready if it lacks the handler of a delayed cast, among many plain keys") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn ->
+      ids().map(fn id -> Room.double(id, after: 900000) end)
+      Room.push(20, 10, after: 30000)
+    end)
+    assert_all_fail(".reduced", "a delayed cast for `push(Int)")
+    Timer.sleep(30000)
+    assert_eq(on_web(fn -> Room.add(20, 0) end), 10)
+  end)
+end
+
+actor critic() do
+  receive do
+    Stars(n) -> Sim.note("stars", "${n}")
+    Unrated -> ()
+  end
+end
+
+test("a node is not ready if it cannot read the message of a timer") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> Room.postpone(20, spawn(critic), Stars(4)) end)
+    assert_all_fail(".reduced", "Rating.Stars in the message of a timer")
+    Timer.sleep(60000)
+    assert_eq(notes("stars"), ["4"])
+  end)
+end
+
+test("a node on trial returns a key whose delayed cast was set after the samples") do
+  Sim.run(fn ->
+    start(["a"])
+    set_all(1)
+    on_web(fn -> ids().map(fn id -> Room.snooze(id, 2000) end) end)
+    deploy("b", Sim.build(".reduced"))
+    await_reason("b", "a delayed cast for `push(Int)")
+    Timer.sleep(10000)
+    assert_eq((add_to_all(0), rooms_on("b")), ([Ok(11)], 0.0))
+  end)
+end
+
 test("a rollback is ready although a key has started on the failed build") do
   Sim.run(fn ->
     start(["a"])
@@ -102,7 +185,7 @@ test("a node that cannot read a state returns all keys, and never becomes ready"
   end)
 end
 
-test("a blocked key fails its calls and drops its casts, and a rollback recovers it") do
+test("a blocked key fails its calls and keeps its casts, and a rollback recovers it") do
   Sim.run(fn ->
     start(["a"])
     set_all(1)
@@ -120,14 +203,55 @@ test("a blocked key fails its calls and drops its casts, and a rollback recovers
       assert_eq(Room.keys(), ids())
     end)
     assert_eq(Sim.on("b", fn -> Process.info(pid).get("status") end), Ok("blocked"))
-    assert_eq((blocked_on("b"), metric("b", "mesh_dead_letters_total{")), (12.0, 2.0))
+    assert_eq((blocked_on("b"), metric("b", "mesh_dead_letters_total{")), (12.0, 0.0))
     host("c")
     await_ready("c")
     Sim.stop("b")
     on_web(fn -> Group.publish(all_rooms(), Bonus(1000)) end)
     Timer.sleep(2000)
-    assert_eq(add_to_all(0), [Ok(1), Ok(1001), Ok(101)])
+    assert_eq(add_to_all(0), [Ok(1), Ok(1021), Ok(101)])
     assert_eq((blocked_on("c"), notes("down")), (0.0, []))
+  end)
+end
+
+test("a blocked key keeps its mailbox in order across moves, even with types that it lacks") do
+  Sim.run(fn ->
+    start(["a"])
+    let pid = on_web(fn -> Room.join(1) end)
+    on_web(fn ->
+      Room.sleep(1, 1000)
+      Room.review(1, Stars(5))
+      Room.double(1)
+    end)
+    force("a", "b", Sim.build(".starless"))
+    on_web(fn ->
+      send(pid, Bonus(1))
+      Room.double(1)
+      Group.publish(all_rooms(), Bonus(3))
+    end)
+    force("b", "c", Sim.build(".starless"))
+    on_web(fn ->
+      Room.double(1, id: "x")
+      Room.double(1, id: "x")
+      Room.push(1, 100, after: 10)
+    end)
+    assert_eq((blocked_on("c"), metric("c", "mesh_dead_letters_total{")), (1.0, 0.0))
+    replace("c", "d")
+    Timer.sleep(100)
+    assert_eq(on_web(fn -> Room.add(1, 0) end), ((5 * 2 + 1) * 2 + 3) * 2 + 100)
+  end)
+end
+
+test("a blocked key keeps no more casts than the limit of its mailbox") do
+  Sim.run(fn ->
+    start(["a"])
+    on_web(fn -> Room.limit(1, 3) end)
+    force("a", "b", Sim.build(".unreadable"))
+    on_web(fn -> [1, 10, 100, 1000, 10000].map(fn n -> Room.push(1, n) end) end)
+    Timer.sleep(100)
+    assert_eq(metric("b", "mesh_dead_letters_total{"), 2.0)
+    replace("b", "c")
+    assert_eq(on_web(fn -> Room.add(1, 0) end), 111)
   end)
 end
 
@@ -142,7 +266,7 @@ test("a key that was already blocked does not keep a new node from becoming read
   end)
 end
 
-test("a blocked key stops after idle or on request, and refused calls count as requests") do
+test("a blocked key stops on request, but not after idle") do
   Sim.run(fn ->
     start(["a"])
     let (stopped, killed) = on_web(fn -> (Room.join(1), Room.join(2)) end)
@@ -151,16 +275,16 @@ test("a blocked key stops after idle or on request, and refused calls count as r
     on_web(fn -> [Visit.next(1), Visit.next(2)] end)
     force("a", "b", Sim.build(".unreadable"))
     on_web(fn ->
+      Room.push(1, 10)
       Service.stop(stopped)
       Process.exit(killed, "banned")
-      for _ in 0..4 do
-        assert(is_blocked(Service.attempt(fn -> Visit.next(1) end)))
-        Timer.sleep(2000)
-      end
-      assert_eq((Visit.keys(), Room.keys(), Group.members(all_rooms())), ([1], [], []))
-      assert_eq((Visit.next(2), Room.add(1, 1)), (1, 1))
+      Timer.sleep(10000)
+      assert_eq((Visit.keys(), Room.keys(), Group.members(all_rooms())), ([1, 2], [1], []))
+      assert_eq((Room.add(1, 1), Room.add(2, 1)), (11, 1))
     end)
-    assert_eq((notes("down"), blocked_on("b")), (["normal", "banned"], 1.0))
+    assert_eq((notes("down"), blocked_on("b")), (["normal", "banned"], 2.0))
+    replace("b", "c")
+    assert_eq(on_web(fn -> Visit.next(1) end), 2)
   end)
 end
 
@@ -318,7 +442,7 @@ test("delayed casts and ids move to another build") do
   end)
 end
 
-test("a delayed cast is a dead letter on a build that lacks its handler") do
+test("a delayed cast is a dead letter if it must stay on a build that lacks its handler") do
   Sim.run(fn ->
     start(["a"])
     on_web(fn -> Room.push(1, 10, after: 4000) end)

@@ -52,6 +52,17 @@ end
 @sharded(role: "host") service Blob do
   fn init(_id :: Int) = ""
 
+  call Plan(count :: Int) :: () do |text|
+    for _ in 0..count do
+      Blob.clear(Service.key(), after: 86400000)
+    end
+    (text, ())
+  end
+
+  cast Clear() do |_|
+    ""
+  end
+
   call Grow(bytes :: Int) :: Int do |text|
     (text <> String.repeat("x", bytes), String.length(text) + bytes)
   end
@@ -198,5 +209,14 @@ test("a running node exports and warns of a move that would take over half of it
     Sim.on("a", fn -> Blob.grow(1, 8000000) end).unwrap()
     Timer.sleep(21000)
     assert(metric("a", "mesh_sharded_move_estimate_seconds ") > 0.05)
+  end)
+end
+
+test("the estimate of a move includes the timers of the keys") do
+  Sim.run(fn ->
+    start(["a"])
+    Sim.on("a", fn -> Blob.plan(1, 2000) end).unwrap()
+    Timer.sleep(21000)
+    assert(metric("a", "mesh_sharded_move_estimate_seconds ") > 0.02)
   end)
 end

@@ -37,12 +37,36 @@ fn new_score() = Score { points: 0 }
     (score, 0)
   end
 
+  cast Double() do |score|
+    %{score | points: 2 * score.points}
+  end
+
+  cast Review(_rating :: Rating) do |score|
+    %{score | points: score.points + 5}
+  end
+
+  call Limit(n :: Int) :: () do |score|
+    Process.limit(self(), n)
+    (score, ())
+  end
+
+  cast Postpone(to :: Pid<Rating>, rating :: Rating) do |score|
+    Timer.send_after(to, 60000, rating)
+    score
+  end
+
   call Wait() :: Int do |score, _reply|
     score
   end
 
   cast Remind(ms :: Int) do |score|
     Timer.send_after(self(), ms, Bonus(100))
+    score
+  end
+
+  cast Snooze(ms :: Int) do |score|
+    Timer.sleep(ms)
+    Room.push(Service.key(), 10, after: 5000)
     score
   end
 
@@ -58,6 +82,11 @@ end
 
 @sharded(role: "host", idle: 3000) service Visit do
   fn init(_id :: Int) = new_score()
+
+  cast Count() do |score|
+    Sim.note("counted", "")
+    score
+  end
 
   call Next() :: Int do |score|
     (%{score | points: score.points + 1}, score.points + 1)

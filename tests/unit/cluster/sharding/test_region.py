@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass, field
 
+import pytest
+
 from meshrt.cluster.sharding.protocol.agreement import Agreement
 from meshrt.cluster.sharding.protocol.entries import (
     Down,

@@ -53,7 +53,7 @@ OPERATIONS = [
 def test_every_operation_survives_serialization() -> None:
     classes = {cls for cls in vars(ops).values() if isinstance(cls, type)}
     kinds = {cls for cls in classes if issubclass(cls, ops.Operation)}
-    assert {*map(type, OPERATIONS)} == kinds - {ops.Operation, ops.PidOperation}
+    assert {*map(type, OPERATIONS)} == kinds - {ops.Operation, ops.PidOperation, ops.Undecoded}
     for operation in OPERATIONS:
         kind, fields = encode_operation(operation)
         assert decode_operation(kind, TERMS.decode(TERMS.pack(fields))) == operation
