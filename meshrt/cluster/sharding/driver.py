@@ -321,10 +321,14 @@ class Driver:
         elif isinstance(message, wire.ShardQuery):
             keys = List.adopt(self.hosts[message.service].region.listed_keys())
             Caller(self._node, connection, message.request, 0).reply(keys)
+        elif isinstance(message, wire.ShardPart):
+            _shard_of(self.hosts[message.service], message.key)
+            self._peers[connection].receiver.on_part(message)
         elif isinstance(message, wire.ShardSample):
             host = self.hosts[message.service]
             _shard_of(host, message.key)
-            check_sample(host, message.key, message.data)
+            data = self._peers[connection].receiver.whole_image(message, message.data)
+            check_sample(host, message.key, data)
         elif isinstance(message, wire.ShardKeys):
             host = self.hosts[message.service]
             if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):

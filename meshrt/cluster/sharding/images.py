@@ -31,8 +31,8 @@ from meshrt.values.collections.list import List
 VERSION: Final = 1
 """The version of the serialized form."""
 
-MAX_STATE: Final = 32_000_000
-"""The maximum size in bytes of a serialized image."""
+MAX_IMAGE: Final = 1 << 30
+"""The maximum size in bytes of a serialized image. A large one travels in several messages."""
 
 # The most bytes that the array's header and the first two fields can take.
 _HEADER_BYTES: Final = 32
@@ -215,8 +215,8 @@ def encode_image(terms: TermCodec, sharded: Sharded, image: Image) -> bytes:
     uptime = node_uptime_ns() + image.clock_offset
     head = VERSION, limit, sharded.state_type, sharded.message_type
     data = terms.pack([*head, image.state, lists, uptime, time_ns(), image.init_digest])
-    if len(data) > MAX_STATE:
-        raise Unsendable(f"{len(data)} bytes, of which at most {MAX_STATE} can move")
+    if len(data) > MAX_IMAGE:
+        raise Unsendable(f"{len(data)} bytes, of which at most {MAX_IMAGE} can move")
     return data
 
 

@@ -2,7 +2,8 @@
 
 A slot is one `ShardSlot`, after as many `ShardEntries` and `ShardGroups` as it needs. The state and
 each entry are serialized separately, so that a bad value affects only itself. Slots that have only
-a small state share a `ShardStates`.
+a small state share a `ShardStates`. The start of a very large image precedes its message as
+`ShardPart` messages.
 
 A node queues only a little of a move on a connection at a time. Otherwise the requests for other
 keys, and the markers of the next round, would wait behind all of it.
@@ -13,6 +14,7 @@ from dataclasses import dataclass, field
 from itertools import batched
 from typing import Final
 
+from meshrt.cluster.sharding.images import MAX_IMAGE
 from meshrt.cluster.sharding.instances import Instances
 from meshrt.cluster.sharding.moves import SentMoves
 from meshrt.cluster.sharding.operation_codec import decode_operation, encode_operation
@@ -36,6 +38,8 @@ _WINDOW: Final = 262_144
 _ENVELOPE: Final = 65_536
 # The largest state that shares a message with others.
 _SMALL_STATE: Final = 16_384
+# The most bytes of an image in one message.
+_PART: Final = 16 << 20
 # The approximate bytes that a slot takes besides its state and its entries.
 _SLOT_BYTES: Final = 64
 
@@ -136,7 +140,15 @@ class SlotSender:
         """Send copies of some keys, with which a new node tests its build."""
         service = host.sharded.service.stored_name
         for key, data in take_samples(host):
-            self._connection.send(wire.ShardSample(service, key, data))
+            rest = self._send_parts(service, key, data)
+            self._connection.send(wire.ShardSample(service, key, rest))
+
+    def _send_parts(self, service: str, key: Key, image: bytes) -> bytes:
+        """Send all but the last part of an image, and return that part for the next message."""
+        last = max(len(image) - 1, 0) // _PART * _PART
+        for at in range(0, last, _PART):
+            self._connection.send(wire.ShardPart(service, key, image[at : at + _PART]))
+        return image[last:]
 
     def _hand_over(
         self, host: Instances, key: Key, saved: Saved, floors: Floors
@@ -154,9 +166,10 @@ class SlotSender:
                 sender: max(serial, member.floors.get(sender, 0))
                 for sender, serial in floors.items()
             }
+        data = self._send_parts(host.sharded.service.stored_name, key, saved.data)
         return wire.WireSnapshot(
             *(_KINDS[Saved], saved.id, saved.born, saved.side),
-            *(saved.data, saved.is_blocked, saved.is_failing),
+            *(data, saved.is_blocked, saved.is_failing),
             tuple(wire.PublicationFloor(node, serial) for node, serial in highest.items() if node),
             *(saved.has_changed, saved.moves, saved.is_fallback),
         )
@@ -218,6 +231,8 @@ class SlotReceiver:
         self._name = name
         self._log = log
         self._parts: dict[tuple[str, Key], _Parts] = {}
+        # The start of each large image whose `ShardSlot` or `ShardSample` has yet to arrive.
+        self._images: dict[tuple[str, Key], bytearray] = {}
 
     def receive(self, host: Instances, message: wire.ShardTransfer, marker: wire.ShardView) -> None:
         """Handle a message that follows the peer's `marker`. Raises `ProtocolError`."""
@@ -235,6 +250,18 @@ class SlotReceiver:
             case wire.ShardSlot():
                 del self._parts[message.service, message.key]
                 self._on_slot(host, message, parts, marker)
+
+    def on_part(self, message: wire.ShardPart) -> None:
+        """Keep a part of the image of a valid key. Raises `ProtocolError`."""
+        # A peer finishes one large image before it starts the next.
+        if sum(map(len, self._images.values())) + len(message.data) > MAX_IMAGE:
+            raise ProtocolError("oversized image of a key")
+        self._images.setdefault((message.service, message.key), bytearray()).extend(message.data)
+
+    def whole_image(self, message: wire.ShardSlot | wire.ShardSample, last: bytes) -> bytes:
+        """Return the image whose `last` part has arrived in `message`."""
+        start = self._images.pop((message.service, message.key), None)
+        return last if start is None else b"".join((start, last))
 
     def _check(self, host: Instances, key: Key) -> None:
         if not host.sharded.is_key(key) or not host.region.expects(self._name, key):
@@ -270,6 +297,7 @@ class SlotReceiver:
         record = message.snapshot
         snapshot = None if record is None else _snapshot_of(record, parts.mailbox)
         if record is not None and isinstance(snapshot, Saved):
+            snapshot.data = self.whole_image(message, record.data)
             SHARDED_MOVES.add((host.sharded.service.name, "in"))
             if parts.groups:
                 floors: Floors = {floor.publisher: floor.serial for floor in record.floors}

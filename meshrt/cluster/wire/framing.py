@@ -52,6 +52,7 @@ from meshrt.cluster.wire.messages import (
     ShardEntries,
     ShardGroups,
     ShardOperation,
+    ShardPart,
     ShardSlot,
     ShardStates,
     Spawn,
@@ -451,6 +452,7 @@ _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {
     # The state of a key must not delay the other keys.
     ShardEntries: lambda m: (m.service, m.key),
     ShardGroups: lambda m: (m.service, m.key),
+    ShardPart: lambda m: (m.service, m.key),
     ShardStates: lambda m: (m.service, None),
     ShardSlot: lambda m: (m.service, m.key),
 }

@@ -833,7 +833,16 @@ class ShardCallMoved(Message):
 
 @message(0x7A)
 class ShardSample(Message):
-    """A copy of the serialized state of one key, with which a new node can test its build."""
+    """The state and some timers of one key, with which a new node can test its build."""
+
+    service: str
+    key: Term
+    data: bytes
+
+
+@message(0x7C)
+class ShardPart(Message):
+    """The next bytes of a large image, whose rest is in the key's `ShardSlot` or `ShardSample`."""
 
     service: str
     key: Term
@@ -851,6 +860,7 @@ ShardMessage = (
     | ShardQuery
     | ShardCallMoved
     | ShardSample
+    | ShardPart
 )
 
 

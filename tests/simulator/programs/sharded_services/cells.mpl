@@ -72,10 +72,16 @@ pub fn all_cells() -> Group<Cell> = Group.of("cells")
 end
 
 @sharded(role: "host") service Blob do
-  fn init(_key :: String) = ""
+  fn init(_key :: String) = ("", [0])
 
-  call Grow(bytes :: Int) :: Int do |text|
-    (text <> String.repeat("x", bytes), String.length(text) + bytes)
+  call Grow(bytes :: Int) :: Int do |blob|
+    let (text, items) = blob
+    ((text <> String.repeat("x", bytes), items), String.length(text) + bytes)
+  end
+
+  call Fill(count :: Int) :: () do |blob|
+    let (text, _) = blob
+    ((text, List.repeat(0, count)), ())
   end
 end
 

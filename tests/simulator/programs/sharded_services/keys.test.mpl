@@ -75,10 +75,28 @@ test("a key that never finishes its handler moves with its state and its mailbox
   end)
 end
 
+test("a state as large as a message moves, with its ids") do
+  Sim.run(fn ->
+    start(["a"])
+    let size = 64 * 1024 * 1024
+    let small = (0..10).to_list().map(fn n -> "${n}" end)
+    on_web(fn -> Blob.grow("large", size, id: "x") end)
+    on_web(fn -> small.map(fn key -> Blob.grow(key, 70000) end) end)
+    host("b")
+    Timer.sleep(5000)
+    Sim.stop("a")
+    assert_eq(on_web(fn -> small.map(fn key -> Blob.grow(key, 0) end).uniq() end), [70000])
+    assert_eq(
+      on_web(fn -> (Blob.grow("large", size, id: "x"), Blob.grow("large", 0)) end),
+      (size, size)
+    )
+  end)
+end
+
 test("a key whose state is too large to send starts again") do
   Sim.run(fn ->
     start(["a"])
-    on_web(fn -> Blob.grow("large", 32000000) + Blob.grow("small", 5) end)
+    on_web(fn -> (Blob.grow("large", 7), Blob.fill("large", 1000001), Blob.grow("small", 5)) end)
     replace("a", "b")
     assert_eq(on_web(fn -> (Blob.grow("large", 0), Blob.grow("small", 0)) end), (0, 5))
   end)
