@@ -4,6 +4,7 @@ import json
 import signal
 import time
 from collections.abc import Callable, Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +29,8 @@ from meshrt.cluster.wire.messages import (
 )
 from tests.cluster.hostile_member import OWN, Hostile, address, against
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
+from tests.support.free_ports import free_port
+from tests.support.proxy import Proxy
 
 PROGRAM = Path(__file__).parent / "programs" / "sharded.mpl"
 CELL = "Main.Cell"
@@ -103,6 +106,33 @@ def test_large_states_a_stuck_key_and_a_killed_host_affect_only_their_own_keys()
     intact = ask(web, "intact")
     assert intact[moving]
     assert all(is_kept for is_kept, home in zip(intact, homes, strict=True) if "third" in home)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("allowance", [40_000, 15_000_000])
+def test_connection_that_closes_during_a_move_loses_no_state(allowance: int) -> None:
+    port = free_port()
+    with closing(Proxy(port)) as proxy:
+        name = f"old@127.0.0.1:{proxy.port}"
+        old = Program(
+            PROGRAM,
+            ticktime=60.0,
+            NAME=name,
+            MESH_NODE_ROLES="host",
+            MESH_NODE_BIND=f"127.0.0.1:{port}",
+        )
+        old.match("old@.*")
+        ask(old, "fill")
+        proxy.allowance = allowance
+        new = start("new", old)
+        deadline = time.monotonic() + TIMEOUT
+        while address(new) not in ask(old, "homes"):
+            assert time.monotonic() < deadline, describe_all()
+        _, _, errors = old.end(signal.SIGTERM)
+        assert proxy.allowance is None
+        assert all(ask(new, "intact"))
+        assert "their state" not in errors
+        assert "restores" not in errors
 
 
 @pytest.mark.slow

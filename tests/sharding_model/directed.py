@@ -530,6 +530,76 @@ def unreadable_states() -> Script:
     return script
 
 
+def pages_in_a_pause() -> Script:
+    """Watchers start the keys of a paused host again, on the larger side."""
+    script = _cluster("abc")
+    for page in _each("page", _TAKEOVER_MS + 3000):
+        script.send("b", [page])
+    script.sleep(100)
+    script.do("pause", "a")
+    script.sleep(_TAKEOVER_MS + 1000)
+    script.do("resume", "a")
+    script.census()
+    return script
+
+
+def _stop_until_the_first_move() -> Script:
+    """Return a script in which a host stops, and its first keys are on the network."""
+    script = _cluster("ab", "x", "watch")
+    script.send("x", _each("slow", 100) + _each() + _publications(20, 10))
+    script.sleep(50)
+    script.remove("stop", "a")
+    script.await_move(1000)
+    return script
+
+
+def _reset_with_held_data(source: str, target: str) -> Script:
+    script = _stop_until_the_first_move()
+    script.do("cut", source, target)
+    script.sleep(100)
+    script.do("reset", "a", "b")
+    script.do("heal")
+    script.census()
+    return script
+
+
+def reset_before_the_keys_arrive() -> Script:
+    """The sender must repeat its moves."""
+    return _reset_with_held_data("a", "b")
+
+
+def reset_before_the_confirmation_arrives() -> Script:
+    """The sender must not repeat its moves, whose requests have run."""
+    return _reset_with_held_data("b", "a")
+
+
+def crash_before_the_confirmation_arrives() -> Script:
+    """The sender restores its keys without the requests that have run, and a new host gets them."""
+    script = _stop_until_the_first_move()
+    script.do("cut", "b", "a")
+    script.start("c")
+    script.sleep(100)
+    script.remove("crash", "b")
+    script.do("heal")
+    script.census()
+    return script
+
+
+def stop_beside_a_hung_node() -> Script:
+    """A host must stop before its peers remove a node that hangs."""
+    script = Script("abc", "x", shutdown_ms=2200)
+    script.send("x", _each("watch"))
+    script.census()
+    script.do("pause", "c")
+    script.remove("stop", "a")
+    script.send("x", _each(after=1300) + _each(after=100) + _each(after=600))
+    script.send("b", _publications(20, 100))
+    script.sleep(2300)
+    script.do("resume", "c")
+    script.census()
+    return script
+
+
 # A build is compiled at its first use, which repeats the earlier scripts.
 SCRIPTS: list[Callable[[], Script]] = [
     unreadable_states,
@@ -558,4 +628,9 @@ SCRIPTS: list[Callable[[], Script]] = [
     brief_host_in_own_view,
     brief_host_in_view_of_caller,
     children_in_a_pause,
+    pages_in_a_pause,
+    reset_before_the_keys_arrive,
+    reset_before_the_confirmation_arrives,
+    crash_before_the_confirmation_arrives,
+    stop_beside_a_hung_node,
 ]

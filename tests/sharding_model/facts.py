@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from math import inf
 
-from tests.sharding_model.history import History, Life, Phase, Request, Stall, Turn
+from tests.sharding_model.history import History, Life, Node, Phase, Request, Stall, Turn
 
 TICK_TIME = 4.0
 """The tick time of all nodes, in seconds."""
@@ -55,7 +55,6 @@ class Facts:
         self.nodes = [n for n in history.nodes if n.started <= phase.end and n.exited > phase.start]
         self.crashed = [node for node in self.nodes if node.crashed in phase]
         self.long_stalls = [*filter(is_long, phase.stalls)]
-        self.has_moves = any(n.started in phase or n.stopped in phase for n in self.nodes)
         self.is_connected = not (self.long_stalls or phase.resets)
         self.is_calm = self.is_connected and not self.crashed
         self.has_only_stalls = not (self.crashed or phase.resets)
@@ -99,6 +98,14 @@ class Facts:
         )
         is_last = all(each is stall or each.end <= stall.start + 0.1 for each in self.phase.stalls)
         return stall if is_join_harmless and is_last else None
+
+    def receives(self, crashed: Node) -> bool:
+        """Return whether keys may have been moving to a node when it crashed."""
+        others = (node for node in self.nodes if node is not crashed)
+        return crashed.is_host and (
+            crashed.started in self.phase
+            or any(node.stopped <= crashed.crashed + PROMPT for node in others)
+        )
 
     def is_attached(self, request: Request) -> bool:
         """Return whether the sender of `request` has had the time to send it."""

@@ -28,6 +28,8 @@ def _check_publications(facts: Facts, rooms: list[Life]) -> Iterator[str]:
     for publication in facts.publications:
         time = publication.time
         is_sent = facts.is_attached(publication) and publication.node.passed < time
+        # A restored key lacks what its crashed receiver may have handled.
+        is_sent &= not any(facts.receives(n) and time < n.crashed + 2 for n in facts.crashed)
         if is_sent and (facts.is_connected or time > facts.phase.settled):
             reached = {run.life for run in publication.runs}
             for life in rooms:

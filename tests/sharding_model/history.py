@@ -20,6 +20,8 @@ each message increases by one, unless its handler panics. These are the notes:
     emitted = LIFE VERSION                      A plain process has received a key's message.
     watch = SENDER, down = SENDER               `Room.monitor` has returned, or has fired.
     watch = SENDER PID                          `Process.monitor` is called next.
+    page = KEY                                  A subscription to a watch of the key begins.
+    moving                                      The next fault meets a move that is not confirmed.
     joined = PID [LIFE], left = PID [LIFE]      The subscriber of a node, or a key, has an event.
     unsubscribed                                A node has no subscriber.
     members = PID...                            `Group.members` has returned.
@@ -31,6 +33,7 @@ each message increases by one, unless its handler panics. These are the notes:
 import re
 from collections import defaultdict
 from dataclasses import dataclass, field
+from itertools import pairwise
 from math import inf
 
 _LINE = re.compile(r"^ *([\d.]+)  (\S*) +(note|fault|peer|start|exit) +(.*)$", re.MULTILINE)
@@ -109,10 +112,18 @@ class Turn:
     def action(self) -> str:
         return self.request.action if self.request else ""
 
+    @property
+    def next_version(self) -> int:
+        return self.version + (self.action != "panic")
+
 
 @dataclass(eq=False)
 class Life:
-    """The state of a key from one run of `init`, on all nodes that it moves to."""
+    """The state of a key from one run of `init`, on all nodes that it moves to.
+
+    It has two copies if a sender has restored it after a move that had arrived. `abandoned` has the
+    turns of the copy that has lost.
+    """
 
     name: str
     key: str
@@ -120,11 +131,32 @@ class Life:
     node: Node
     started: float
     turns: list[Turn] = field(default_factory=list)
+    abandoned: list[Turn] = field(default_factory=list)
     terminations: list[float] = field(default_factory=list)
 
     def has_quit(self, by: float = inf) -> bool:
         """Return whether a handler that stops the key has begun by the time `by`."""
         return any(turn.action == "stop" and turn.time <= by for turn in self.turns)
+
+    def may_have_changed(self, by: float) -> bool:
+        """Return whether a handler that does not panic has begun by the time `by`."""
+        return any(turn.time <= by for turn in (*self.commits, *self.abandoned))
+
+    def has_changed(self, by: float) -> bool:
+        """Return whether such a handler has certainly returned by the time `by`."""
+        turns = (turn for turn in self.commits if turn.action != "relay")
+        return any(t.time + (t.request.ms / 1000 if t.request else 0) <= by for t in turns)
+
+    def prune(self) -> None:
+        """Move the turns from which the last one does not descend to `abandoned`."""
+        kept: list[Turn] = self.turns[-1:]
+        earlier = self.turns[:-1]
+        while causes := [turn for turn in earlier if turn.next_version == kept[-1].version]:
+            own = [turn for turn in causes if turn.node is kept[-1].node]
+            kept.append((own or causes)[-1])
+            earlier = earlier[: earlier.index(kept[-1])]
+        self.abandoned = [turn for turn in self.turns if turn not in kept]
+        self.turns = kept[::-1]
 
     @property
     def commits(self) -> list[Turn]:
@@ -201,6 +233,8 @@ class Phase:
         census: The time at which the closing census began.
         resets: The times at which connections were broken.
         settled: The time of the last fault or repair, or of the last change of a connection.
+        pages: The keys that have had a subscription to their watch.
+        aimed_faults: The number of faults that have met a move.
         listed: The result of `Room.keys` in the census.
     """
 
@@ -210,6 +244,8 @@ class Phase:
     stalls: list[Stall] = field(default_factory=list)
     resets: list[float] = field(default_factory=list)
     settled: float = 0.0
+    pages: set[str] = field(default_factory=set)
+    aimed_faults: int = 0
     listed: list[str] = field(default_factory=list)
 
     def __contains__(self, time: float) -> bool:
@@ -241,6 +277,9 @@ class History:
                 self._add_note(time, self._running.get(machine), name, words)
             else:
                 self._add_event(time, machine, kind, text)
+        for life in self.lives.values():
+            if any(old.next_version != new.version for old, new in pairwise(life.turns)):
+                life.prune()
 
     def _add_event(self, time: float, machine: str, kind: str, text: str) -> None:
         phase = self._phase
@@ -320,6 +359,10 @@ class History:
             case "joined" | "left", [pid, *subscriber]:
                 event = GroupEvent(self._by_pid[pid], name == "joined", node, time)
                 self.events[self.lives[subscriber[0]] if subscriber else node].append(event)
+            case "page", [key]:
+                self._phase.pages.add(key)
+            case "moving", []:
+                self._phase.aimed_faults += 1
             case "unsubscribed", []:
                 node.is_subscribed = False
             case "members", pids:

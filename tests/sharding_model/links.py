@@ -13,7 +13,8 @@ def violations(facts: Facts) -> Iterator[str]:
     for life in (life for life in facts.lives if life.key.startswith("den")):
         children = [child for child in facts.history.children.values() if child.life is life]
         for old, new in pairwise(children):
-            if new.started in phase and new.started < _end(old):
+            may_be_copy = facts.long_stalls and old.node is not new.node
+            if new.started in phase and new.started < _end(old) and not may_be_copy:
                 yield f"child: {life} has two at {new.started}"
         yield from _check_turns(facts, life, children)
         nodes = [child.node for child in children if child.started <= phase.end < _end(child)]

@@ -5,10 +5,13 @@ on the faults of a phase, which ends with a census of a cluster that has settled
 
 * Joins, graceful stops and short stalls excuse nothing.
 * A crash excuses the keys that may have been on the node or on their way to it.
-* A reset excuses the requests that are in flight, but no loss of state unless keys are moving. The
+* A reset excuses the requests that are in flight, but no loss of state, even while keys move. The
   scripts let the two nodes reconnect within 2 seconds, or keep a third one connected to both.
-* A single long pause or partition excuses the loss of a life only if a rival wins against it.
-* Any other mix of faults excuses everything until the last connection has been restored.
+* A single long pause or partition excuses the loss of a life only if a rival wins against it. A
+  rival that only a watcher has used wins against no life that has changed.
+* Any other mix of faults excuses the requests until the last connection has been restored. It
+  excuses the loss of a life that has a rival, or that a host may have taken with it when it exited.
+* A crash or a long stall excuses a second copy of a life, whose sender cannot know that it arrived.
 
 `groups`, `links` and `builds` have the guarantees of those subjects.
 """
@@ -75,6 +78,11 @@ def coverage(history: History) -> Counter[str]:
     counts["fired monitors"] = sum(watch.fired < inf for watch in history.watches.values())
     counts["failed calls"] = sum(bool(request.error) for request in history.requests.values())
     for rules in _PhaseRules.of(history):
+        counts["second copies"] += sum(bool(life.abandoned) for life in rules.lives)
+        counts["faults in a move"] += rules.phase.aimed_faults
+        counts["rivals of a watcher"] += sum(
+            not life.turns and life.key in rules.phase.pages for life in rules.lives
+        )
         counts["blocked keys"] += len(rules.blocked)
         if rules.split:
             counts["conflicts"] += sum(map(rules.has_stronger_rival, rules.lives))
@@ -139,7 +147,9 @@ def _check_terminations(history: History, life: Life) -> Iterator[str]:
     for time in life.terminations:
         is_idle = life.key.startswith("booth") and time - used >= _IDLE_TIME - PRECISION
         has_cause = is_idle or life.has_quit() or _may_be_stranded(history, time)
-        if time < last or len(life.terminations) > 1 or not has_cause:
+        # The other copy of a life that a stranded host has restored may continue.
+        is_final = time >= last and len(life.terminations) == 1
+        if not has_cause or not (is_final or _is_partitioned(history, time)):
             yield f"terminate: {life} ran it at {time}"
 
 
@@ -148,6 +158,10 @@ def _may_be_stranded(history: History, time: float) -> bool:
     (phase,) = (phase for phase in history.phases if time in phase)
     is_cut_off = bool(phase.resets) or any(map(is_long, phase.stalls))
     return is_cut_off and any(node.stopped <= time <= node.exited for node in history.nodes)
+
+
+def _is_partitioned(history: History, time: float) -> bool:
+    return any(time in phase and any(map(is_long, phase.stalls)) for phase in history.phases)
 
 
 def _check_order(turns: list[Turn]) -> Iterator[str]:
@@ -166,6 +180,7 @@ class _PhaseRules(Facts):
         yield from self._check_census()
         yield from self._check_overlaps()
         yield from self._check_losses()
+        yield from self._check_copies()
         for request in self.requests:
             yield from self._check_request(request)
         runs = (turn for turn in self.turns if turn.request and not turn.request.is_publication)
@@ -220,14 +235,35 @@ class _PhaseRules(Facts):
                 elif self.is_calm:
                     yield f"terminate: {life} did not run it"
 
+    def _check_copies(self) -> Iterator[str]:
+        """Check that a life has a second copy only after the loss of a host."""
+        for turn in self.turns:
+            if turn in turn.life.abandoned and not (self.long_stalls or turn.node in self.crashed):
+                yield f"continuity: {turn.life} has lost its turn of {turn.time}"
+
     def _may_be_lost(self, life: Life) -> bool:
         if self.is_connected:
             return self._is_exposed_to_crash(life)
         if self.split:
             return self.has_stronger_rival(life) and not self._is_used_after_settling(life)
-        if self.long_stalls or self.crashed or self.has_moves:
-            return not self._is_used_after_settling(life)
-        return False
+        if not self.long_stalls:
+            return self._is_exposed_to_crash(life)
+        has_cause = self._may_have_rival(life) or self._may_exit_with_a_host(life)
+        return has_cause and not self._is_used_after_settling(life)
+
+    def _may_have_rival(self, life: Life) -> bool:
+        end = self.phase.settled + PROMPT
+        return any(
+            rival.key == life.key
+            and rival is not life
+            and (rival.may_have_changed(end) or not life.has_changed(self.phase.start))
+            for rival in self.lives
+        )
+
+    def _may_exit_with_a_host(self, life: Life) -> bool:
+        """Return whether a host has crashed, or has stopped while it may have been cut off."""
+        hosts = (node for node in self.nodes if node.is_host or node.ready == inf)
+        return any(node.exited in self.phase and life.started <= node.exited for node in hosts)
 
     def _is_used_after_settling(self, life: Life) -> bool:
         requests = (turn.request for turn in life.turns if turn.request)
@@ -241,16 +277,8 @@ class _PhaseRules(Facts):
 
     def _is_exposed_to_crash(self, life: Life) -> bool:
         return any(
-            life.started <= node.crashed and (node in self._hosts_of(life) or self._receives(node))
+            life.started <= node.crashed and (node in self._hosts_of(life) or self.receives(node))
             for node in self.crashed
-        )
-
-    def _receives(self, crashed: Node) -> bool:
-        """Return whether keys may have been moving to a node when it crashed."""
-        others = (node for node in self.nodes if node is not crashed)
-        return crashed.is_host and (
-            crashed.started in self.phase
-            or any(node.stopped <= crashed.crashed + PROMPT for node in others)
         )
 
     def _side(self, node: Node) -> list[Node]:
@@ -267,15 +295,23 @@ class _PhaseRules(Facts):
         it has the same age within the precision of the notes.
         """
         margin = PRECISION if must_be_certain else -PRECISION
-        strength = self._side_size(life), margin - life.started
+        strength = self._has_changed(life, not must_be_certain), self._side_size(life)
         return life.started <= self.phase.settled and any(
             rival.key == life.key
+            and rival is not life
             and rival.started <= self.phase.settled + (0 if must_be_certain else PROMPT)
             and not any(time < self.split.end for time in rival.terminations)
             and not (must_be_certain and (rival.terminations or rival.has_quit()))
-            and (self._side_size(rival), -rival.started) > strength
+            and (self._has_changed(rival, must_be_certain), self._side_size(rival), -rival.started)
+            > (*strength, margin - life.started)
             for rival in self.lives
         )
+
+    def _has_changed(self, life: Life, must_be_certain: bool) -> bool:
+        """Return whether a life had changed when the split healed."""
+        if must_be_certain:
+            return life.has_changed(self.split.end)
+        return life.may_have_changed(self.phase.settled + PROMPT)
 
     def _is_safe(self, request: Request) -> bool:
         """Return whether the request must run exactly once, and in its sender's order."""
@@ -291,7 +327,7 @@ class _PhaseRules(Facts):
             self.is_connected
             and is_placed
             and not any(map(self._is_exposed_to_crash, lives))
-            and not any(self._receives(node) for node in self.crashed)
+            and not any(self.receives(node) for node in self.crashed)
         )
 
     def _check_request(self, request: Request) -> Iterator[str]:
@@ -322,8 +358,8 @@ class _PhaseRules(Facts):
         return request.action in _DEFERRED and is_stopped and "Timeout" not in request.error
 
     def _check_starts(self) -> Iterator[str]:
-        """Check that only a call, a cast or `Room.monitor` starts a key."""
-        causes = {each.key for each in self.requests if each.target is None}
+        """Check that only a call, a cast, a watcher or `Room.monitor` starts a key."""
+        causes = {each.key for each in self.requests if each.target is None} | self.phase.pages
         for life in self.lives:
             if life.started in self.phase and life.key not in causes:
                 yield f"start: {life} has no request"

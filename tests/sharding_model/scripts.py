@@ -25,6 +25,7 @@ class Request:
         list: The sender starts a process that lists the members of the group.
         stop, panic: The handler sleeps, and then stops the key, or panics and keeps it.
         watch: The sender starts a process that monitors the key.
+        page: The sender subscribes to a watch of the key, and waits.
     """
 
     key: int
@@ -61,12 +62,14 @@ class Script:
         callers: Iterable[str] = (),
         step: int = 1000,
         tick_time: float = TICK_TIME,
+        shutdown_ms: int = 25_000,
     ) -> None:
         """Start the machines, and wait for them. A step of a move has about `step` keys.
 
         A script with a longer `tick_time` must have no long stall, which the model would misjudge.
         """
         self._tick_time = tick_time
+        self._shutdown_ms = shutdown_ms
         self.hosts: list[str] = []
         self.callers: list[str] = []
         self.kinds: set[str] = set()
@@ -112,6 +115,7 @@ class Script:
         environment = {
             "MESH_NODE_ROLES": "host" if is_host else "",
             "MESH_NET_TICKTIME_MS": str(int(self._tick_time * 1000)),
+            "MESH_SHUTDOWN_TIMEOUT_MS": str(self._shutdown_ms),
             "WARM_UP_MS": str(warm_up),
             "SUBSCRIBES": str(int(subscribes)),
         }
@@ -137,6 +141,10 @@ class Script:
     def await_members(self) -> None:
         """Wait until the machines that should be running are connected to each other."""
         self.do("await_members", number=len(self.nodes))
+
+    def await_move(self, ms: int) -> None:
+        """Wait for up to `ms` until a key, or its confirmation, is on the network."""
+        self.do("await_move", number=ms)
 
     def census(self) -> None:
         """End a phase: wait for the senders and for the moves, and then find all keys."""

@@ -22,21 +22,28 @@ _ACTIONS = {
     "stop": 0.7,
     "panic": 1,
 }
+_LOCAL_ACTIONS = {*_ACTIONS} - {"relay", "forward"}
 
 
 def random_script(seed: int) -> Script:
     """Return the script of a seed."""
-    story = _Story(random.Random(seed))
+    story = _Story(random.Random(seed), is_hurried=seed % 10 == 7)
     story.script.load_builds()
     if seed % 10 == 5:
         story.other_builds()
         return story.script
     story.populate()
+    if seed % 10 == 7:
+        story.stop_beside_a_hung_node()
+        story.finish()
+        return story.script
     phases = {
         story.restarts: 5,
         story.resize: 3,
         story.crash_in_move: 3,
         story.resets: 1,
+        story.resets_in_move: 4,
+        story.loss_in_move: 2,
         story.split: 3,
         story.hang_in_move: 1,
         story.mayhem: 3,
@@ -72,13 +79,14 @@ def large_script(hosts: int = 37, callers: int = 2) -> Script:
 
 
 class _Story:
-    """The generator of one script."""
+    """The generator of one script. If it `is_hurried`, a stop is shorter than the tick time."""
 
-    def __init__(self, generator: random.Random) -> None:
+    def __init__(self, generator: random.Random, *, is_hurried: bool) -> None:
         self.random = generator
         hosts = "abcd"[: generator.choice([2, 2, 3, 3, 3, 3, 4])]
         callers = "x" if len(hosts) == 2 or generator.random() < 0.2 else ""
-        self.script = Script(hosts, callers, step=generator.choice([2, 4, 1000]))
+        step = generator.choice([2, 4, 1000])
+        self.script = Script(hosts, callers, step, shutdown_ms=2200 if is_hurried else 25_000)
         self._new_names = iter("efghijkl")
         self._builds = [1, 2] if generator.random() < 0.3 else [1]
         self._desks = 2
@@ -256,6 +264,60 @@ class _Story:
                 self.script.do("reset", first, other)
             self._burst(5, pace=4)
 
+    def _begin_move(self) -> str:
+        """Add or remove a host, and return its name once a key is on the network."""
+        script = self.script
+        self._burst(14, pace=6)
+        if len(script.hosts) > 1 and self.random.random() < 0.5:
+            script.remove("stop", name := self.random.choice(script.hosts))
+        else:
+            name = self._join(may_send_early=False)
+        self._burst(5)
+        script.await_move(400)
+        return name
+
+    def resets_in_move(self) -> None:
+        """Break the connections of a host that joins or stops, while keys are on the network."""
+        script = self.script
+        name = self._begin_move()
+        others = [other for other in script.nodes if other != name]
+        for _ in range(self.random.randint(1, 3)):
+            for other in self.random.sample(others, self.random.choice([1, len(others)])):
+                script.do("reset", name, other)
+            self._burst(4, pace=4)
+            script.await_move(self.random.choice([50, 600]))
+
+    def loss_in_move(self) -> None:
+        """Crash a host or cut it off for long, while keys may be on their way to it."""
+        script = self.script
+        self._begin_move()
+        victim = self.random.choice([script.hosts[-1], *script.hosts])
+        if len(script.hosts) > 1 and self.random.random() < 0.5:
+            script.remove("crash", victim)
+            self._burst(5)
+            return
+        script.do("partition", victim)
+        for name in script.nodes:
+            self._burst(3, pace=int(TAKEOVER_TIME * 500), names=[name])
+        script.sleep(int(TAKEOVER_TIME * 1000) + 1200)
+        script.do("heal")
+        script.sleep(1000)
+
+    def stop_beside_a_hung_node(self) -> None:
+        """Stop a host, and pause another node until that stop is over."""
+        script = self.script
+        leaving, successor = self.random.sample(script.hosts, 2)
+        hung = self.random.choice([n for n in script.nodes if n not in (leaving, successor)])
+        # The requests that the hung node sends to an exited one are lost with their connection.
+        requests = (self._request(120) for _ in range(16))
+        script.send(successor, [each for each in requests if each.action in _LOCAL_ACTIONS])
+        self._wait()
+        script.remove("stop", leaving)
+        self._wait(8)
+        script.do("pause", hung)
+        script.sleep(2300)
+        script.do("resume", hung)
+
     def split(self) -> None:
         """Pause a node or partition the cluster, use the keys on each side, and repair it."""
         script = self.script
@@ -267,6 +329,9 @@ class _Story:
         outside = [name for name in script.nodes if name not in inside]
         sides = [outside] if is_pause else [inside, outside]
         self._burst(6)
+        for key in self.random.sample(range(_ROOMS), 3):
+            page = Request(key, "page", int(TAKEOVER_TIME * 1000) + 2000)
+            script.send(self.random.choice(outside), [page])
         self._wait()
         script.do("pause" if is_pause else "partition", *inside)
         self._burst(5, names=outside)

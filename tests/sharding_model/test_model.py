@@ -79,6 +79,39 @@ _PARTITION = """
     30 test counted
 """
 
+# Only a watcher uses the key on the larger side.
+_PAGE = """
+    3 - fault partition a
+    3 x page room2
+    11 b init L2 room2 p2
+    14 - fault heal
+    30 test census
+    30 a member L1 3 p1
+    30 b keys room2
+    30 test counted
+"""
+
+_RESET = """
+    2.5 b ready
+    3 - fault stop a; 3.01 - fault reset a, b; 3.1 a exit exited
+    30 test census
+    30 b member L1 3 p1
+    30 b keys room2
+    30 test counted
+"""
+
+# The key arrives on `b`, which crashes before `a` has got the confirmation.
+_COPY = """
+    2.5 b ready
+    3 - fault stop a
+    3 x issue s 0 room2 false plain 0; 3.1 b run L1 3 p1 s 0
+    3.2 - fault crash b; 3.3 a exit exited
+    30 test census
+    30 c member L1 3 p1
+    30 c keys room2
+    30 test counted
+"""
+
 _PAUSE = """
     3 - fault pause c
     3.1 x issue s 0 room2 false plain 0
@@ -167,6 +200,9 @@ _PHASES = {
     "move": _MOVE,
     "crash": _CRASH,
     "partition": _PARTITION,
+    "page": _PAGE,
+    "reset": _RESET,
+    "copy": _COPY,
     "pause": _PAUSE,
     "entries": _ENTRIES,
     "subscriber": _SUBSCRIBER,
@@ -244,6 +280,10 @@ def test_correct_history_is_accepted(phase: str) -> None:
             "20 a issue u 0 room2 false plain 0; 20 a run L1 4 p1 u 0; 30 test census",
             "lost state",
         ),
+        ("page", "a member L1 3 p1", "b member L2 0 p2", "lost state"),
+        ("reset", "30 b member L1 3 p1", "", "lost state"),
+        ("copy", "3.2 - fault crash b;", "", "continuity"),
+        ("copy", "30 test census", "4 c run L1 3 p1 s 0; 30 test census", "repeat"),
         ("pause", "3.2 a run", "5 a run", "hang"),
         ("entries", "run L1 3 p1 t", "run L1 4 p1 t", "continuity"),
         ("entries", "failure s 0 Crashed planned panic", "reply s 0 L1 3", "wrong reply"),

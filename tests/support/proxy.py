@@ -15,6 +15,8 @@ class Proxy:
 
     Attributes:
         dropped_answer: Set once the proxy has dropped the answer that `drop_answer` selects.
+        allowance: The bytes that it forwards before it closes one connection, or None. It is None
+            again afterwards.
         latency: The seconds by which it delays each request, and thus each round trip.
     """
 
@@ -23,6 +25,7 @@ class Proxy:
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
         self.dropped_answer = threading.Event()
+        self.allowance: int | None = None
         self.latency = 0.0
         self._marker: bytes | None = None
         self._connected = threading.Event()
@@ -93,6 +96,10 @@ class Proxy:
                 elif not is_request and doomed.is_set():
                     self.dropped_answer.set()
                     break
+                if (allowance := self.allowance) is not None:
+                    self.allowance = allowance - len(data) if allowance >= len(data) else None
+                    if self.allowance is None:
+                        break
                 if is_request and self.latency:
                     time.sleep(self.latency)
                 sink.sendall(data)

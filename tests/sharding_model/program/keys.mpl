@@ -142,6 +142,10 @@ end
     act(self(), state, request, sink)
   end
 
+  watch Version() :: Int do |state|
+    state.version
+  end
+
   receive do |state|
     Ring(version) -> advance(state, "ring", "${version}")
     Done(version) -> advance(state, "done", "${version}")
@@ -337,6 +341,15 @@ fn use_pid(request :: Request, room :: Pid<Signal>) -> () do
   end
 end
 
+# Like an open page, the subscription starts its key whenever that does not run.
+fn open_page(request :: Request) do
+  Sim.note("page", "room${request.key}")
+  Watch.subscribe(Room.version(request.key), fn version -> version end)
+  Timer.sleep(request.argument)
+  Watch.unsubscribe(Room.version(request.key))
+  ()
+end
+
 actor lister() do
   case Service.attempt(fn -> Group.members(rooms()) end) do
     Ok(members) -> Sim.note("members", members.map(fn room -> "${room}" end).join(" "))
@@ -363,6 +376,7 @@ pub fn send_all(requests :: List<Request>) do
       (_, "watch") ->
         spawn(watcher, request)
         ()
+      (_, "page") -> open_page(request)
       _ -> issue(request)
     end
   end

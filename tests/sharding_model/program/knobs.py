@@ -15,6 +15,12 @@ def set_keys_per_step(count: int) -> None:
     agreement.KEYS_PER_STEP = count
 
 
+def is_moving() -> bool:
+    """Return whether a machine has sent a key, and lacks the confirmation."""
+    machines = sys.modules["meshrt.sim.events.key_events"]._hosts.values()
+    return any(host.region.sent for hosts in machines for host in hosts)
+
+
 def trim_trace() -> None:
     """Remove the events that the model does not read, because saving them takes long."""
     trace = sys.modules["meshrt.sim.kernel"].sim.trace

@@ -18,6 +18,8 @@ end deriving(Json)
 
 @python("knobs.set_keys_per_step") fn set_keys_per_step(count :: Int) -> ()
 
+@python("knobs.is_moving") fn is_moving() -> Bool
+
 @python("knobs.trim_trace") fn trim_trace() -> ()
 
 fn build(number :: Int) = case number do
@@ -36,6 +38,15 @@ fn wait_until(what :: String, ms :: Int, step :: Int, condition :: () -> Bool) d
     end
     Timer.sleep(step)
     wait_until(what, ms - step, step, condition)
+  end
+end
+
+fn await_move(ms :: Int) do
+  if is_moving() do
+    Sim.note("moving", "")
+  else if ms > 0 do
+    Timer.sleep(1)
+    await_move(ms - 1)
   end
 end
 
@@ -83,6 +94,7 @@ fn perform(step :: Step) do
     "reset" -> Sim.reset(step.names.get(0), step.names.get(1))
     "heal" -> Sim.heal()
     "await_members" -> wait_until("all connect", 60000, 250, fn -> is_connected(step.number) end)
+    "await_move" -> await_move(step.number)
     "census" -> census()
     verb -> panic("unknown step ${verb}")
   end

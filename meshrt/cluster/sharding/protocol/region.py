@@ -16,7 +16,7 @@ from itertools import chain
 from typing import Final, Literal, Protocol
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
-from meshrt.cluster.sharding.protocol.entries import Entry, Publication
+from meshrt.cluster.sharding.protocol.entries import Down, Entry, Notification, Publication
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
 from meshrt.cluster.sharding.protocol.slots import Rank, Saved, Slot, Snapshot, Stopped
 from meshrt.values.call_error import NO_HOST
@@ -371,11 +371,14 @@ class Region:
         """Undo the move of a slot that may have arrived. Its entries fail, as they may have run."""
         sent = self.sent[key]
         entries, sent.waiting = sent.entries(), []
+        # The image counts the events of its monitors and subscriptions as delivered.
+        kept = [entry for entry in entries if isinstance(entry.operation, Notification | Down)]
         if sent.snapshot is not None:
-            sent.snapshot.mailbox, sent.snapshot.is_fallback = [], True
+            sent.snapshot.mailbox, sent.snapshot.is_fallback = kept, True
         self.take_back(key)
         for entry in entries:
-            self._host.refuse(entry, "noconnection")
+            if not isinstance(entry.operation, Notification | Down):
+                self._host.refuse(entry, "noconnection")
 
     def on_announced(self, node: str, keys: Iterable[Key], early_round: int = 0) -> None:
         """Let `keys` wait until `node` has sent their slots. `early_round` is as in `Slot`."""

@@ -50,6 +50,11 @@ def test_floor_divides_the_publications_of_a_node_outside_the_view() -> None:
     assert missed(log_of(*stream, own_round=5), {OUTSIDER: 2}) == [3, 4]
 
 
+def test_floor_divides_the_publications_of_a_member_that_has_not_reached_the_round() -> None:
+    stream = [published(MEMBER, number, serial) for serial, number in enumerate([4, 4, 4, 5], 1)]
+    assert missed(log_of(*stream), {MEMBER: 2}) == [3, 4]
+
+
 def test_log_adds_no_publication_of_a_node_that_has_left_the_view() -> None:
     assert missed(log_of(published(OUTSIDER, 5, 1), own_round=4)) == []
 
