@@ -29,7 +29,7 @@ from meshrt.cluster.wire.messages import (
 )
 from tests.cluster.hostile_member import OWN, Hostile, address, against
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
-from tests.support.free_ports import free_port
+from tests.support.free_ports import free_ports
 from tests.support.proxy import Proxy
 
 PROGRAM = Path(__file__).parent / "programs" / "sharded.mpl"
@@ -111,7 +111,7 @@ def test_large_states_a_stuck_key_and_a_killed_host_affect_only_their_own_keys()
 @pytest.mark.slow
 @pytest.mark.parametrize("allowance", [40_000, 15_000_000])
 def test_connection_that_closes_during_a_move_loses_no_state(allowance: int) -> None:
-    port = free_port()
+    (port,) = free_ports(1)
     with closing(Proxy(port)) as proxy:
         name = f"old@127.0.0.1:{proxy.port}"
         old = Program(

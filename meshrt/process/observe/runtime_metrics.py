@@ -163,7 +163,10 @@ SHARDED_IN_TRANSIT = _gauge(
     "mesh_sharded_keys_in_transit", "Keys that a peer has yet to send.", "definition", "peer"
 )
 SHARDED_MOVES = _counter(
-    "mesh_sharded_moves_total", "States of keys received or sent.", "definition", "direction"
+    "mesh_sharded_moves_total",
+    "States of keys received, sent or restored.",
+    "definition",
+    "direction",
 )
 SHARDED_LOSSES = _counter(
     "mesh_sharded_lost_states_total", "Keys whose state was discarded.", "definition", "reason"
