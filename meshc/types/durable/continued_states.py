@@ -233,8 +233,8 @@ class _Search:
                     _Frame(module, clause, frame, (*frame.calls, node), arguments)
                     for clause in clauses
                 ]
-        callees = self._frames.get((frame, node))
-        return callees and [_Value(callee, callee.clause, path) for callee in callees]
+        callees = self._frames.get((frame, node), ())
+        return [_Value(callee, callee.clause, path) for callee in callees] or None
 
 
 def _closure(start: _Value, edges: Callable[[_Value], list[_Value] | None]) -> Iterator[_Value]:
