@@ -41,6 +41,7 @@ from meshrt.process.core.trio_call import exit_of
 from meshrt.system import log
 from meshrt.system.crash.report import report
 from meshrt.values import Err, Panic, Variant
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.typed_names import Name, global_name
 
@@ -105,11 +106,11 @@ def get(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
     deadline, pause = monotonic() + ms / 1000, 1
     while (pid := api.whereis(global_name(name.text, name.type))) is NULL_PID:
         if monotonic() >= deadline:
-            text = f"noproc: the singleton `{name.text}` was not found within {ms} ms"
+            text = f"the singleton `{name.text}` was not found within {ms} ms"
             if (holder := api.whereis(_lock_name(name))) is not NULL_PID:
                 where = api.node_of(holder) or "this program"
                 text += f": {where} is still starting it, or its type there is not `{name.type}`"
-            raise CallFailed(text)
+            raise CallFailed(Failure(Cause.NO_SERVICE, text))
         yield from me.sleep(pause)
         pause = min(2 * pause, _MAX_POLL)
     return pid

@@ -32,17 +32,16 @@ from meshrt.system.crash.report import (
 from meshrt.system.loading.loader import python_setup
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
-from meshrt.values.panic import CallPanic, NoStorePanic, RequestPanic, RetryRequested
+from meshrt.values.panic import NoStorePanic, RetryRequested
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 lazy from meshrt.cluster.wire.statuses import (
     FORBIDDEN,
     INCOMPATIBLE,
     UNAUTHENTICATED,
-    UNAVAILABLE,
-    is_refused,
     is_reused_id,
 )
 lazy from meshrt.process.core.reason import ExitSignal
+lazy from meshrt.values.failure import Cause, Failure
 
 __mesh_preemptible__ = True
 
@@ -178,25 +177,24 @@ def to_python_exception(failure: Exception) -> Exception:
     if isinstance(failure, NoStorePanic):
         return NotConnected(failure.message)
     message = message_of(failure, has_python_caller=True)
-    error = _call_error(failure, message) if isinstance(failure, CallPanic) else MeshPanic(message)
+    # Testing for `CallFailed` would load the scheduler into a program that has no processes.
+    call = getattr(failure, "failure", None)
+    error = _call_error(call, message) if call and isinstance(call, Failure) else MeshPanic(message)
     error.__cause__ = failure.__cause__
     return error.with_traceback(failure.__traceback__)
 
 
-def _call_error(failure: CallPanic, message: str) -> Exception:
-    if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
+def _call_error(failure: Failure, message: str) -> Exception:
+    if (cls := client_error_class(failure.cause)) is not None:
         return cls(message)
     kind: Any = failure.error.mesh_name
-    # The reason is only a text if it comes from another node.
+    if failure.is_refusal or failure.cause is Cause.PANICKED:
+        return (IdReused if is_reused_id(failure) else CallRejected)(message, kind)
+    # The duration is only in the text, because it may come from another node.
     ms = message.partition("timed out after ")[2].partition(" ms")[0]
-    if kind not in ("Refused", "Crashed") and ms.isdecimal() and len(ms) < 20:
+    if failure.cause is not Cause.EXITED and ms.isdecimal() and len(ms) < 20:
         message += unit_advice(int(ms))
-    if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
-        return CallUnavailable(message, kind)
-    if is_reused_id(failure):
-        return IdReused(message, kind)
-    is_rejected = is_refused(failure) or (isinstance(failure, RequestPanic) and failure.is_undone)
-    return (CallRejected if is_rejected else CallInDoubt)(message, kind)
+    return (CallInDoubt if failure.may_have_run else CallUnavailable)(message, kind)
 
 
 def client_error_class(status: int) -> type[ClientError] | None:

@@ -10,7 +10,8 @@ from typing import Any, Final, NoReturn
 from meshrt.sim import fault_window, outages, patches
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
-from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.panic import Panic
+lazy from meshrt.process.behaviours.call_failure import CallFailed
 
 ALLOWED: Final[list[str]] = []
 """The arguments of `Sim.allow_panic`."""
@@ -55,12 +56,13 @@ def fail_with(failure: BaseException) -> NoReturn:
 
 def examine_panic(failure: BaseException) -> None:
     """Fail the run with a panic, unless it is allowed or a fault explains it."""
+    from meshrt.process.behaviours.call_failure import CallFailed
     from meshrt.system.crash.report import message_of
 
     message = message_of(failure)
     sim.record(sim.running.name, "panic", message)
     # A call with a crash site failed because of a panic that has already been examined.
-    is_expected = isinstance(failure, CallPanic) and (
+    is_expected = isinstance(failure, CallFailed) and (
         failure.crash_site or failure.by_shutdown or _follows_from_fault(failure)
     )
     # A supervisor may be the program's way to deal with an unreachable database.
@@ -72,18 +74,17 @@ def examine_panic(failure: BaseException) -> None:
         fail_with(failure)
 
 
-def _follows_from_fault(failure: CallPanic) -> bool:
+def _follows_from_fault(failure: CallFailed) -> bool:
     """Return whether a fault may have failed this call of the running process."""
     from meshrt.process.api import scheduler
 
-    error = getattr(failure.error, "mesh_name", "")
-    if error not in _FAULT_ERRORS and getattr(failure, "text", "") not in _FAULT_REASONS:
+    if failure.error.mesh_name not in _FAULT_ERRORS and failure.text not in _FAULT_REASONS:
         return False
     # A call may time out long after the fault that has lost its reply.
     start = sim.now
     if timeout := _TIMEOUT.search(failure.message):
         start -= int(timeout[1]) / 1000 + _TIMEOUT_SLACK
-    elif failure.status is not None:
+    elif failure.target:
         start = ENTITY_CALL_STARTS.get(scheduler.running, start)
     is_deadlocked = scheduler.running in IN_CYCLE
     return not is_deadlocked and fault_window.was_open_since(start)

@@ -5,11 +5,11 @@ lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
-from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.behaviours.call_failure import CallFailed, catch_failed_call
 from meshrt.process.core.held_effects import perform
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.scheduler import scheduler
-from meshrt.values.panic import Panic, RequestPanic
+from meshrt.values.panic import Panic
 lazy from meshrt.durable.entities.rules.turn import RUNNING, Turn
 lazy from meshrt.process.api import Pid, Process
 lazy from meshrt.process.behaviours.stopping import stop_service
@@ -30,7 +30,7 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
     Example: Service.stop(counter)
              Service.attempt(fn -> Counter.next(counter) end)  # => Err(NoProcess)
     """
-    return (yield from catch_failed_call(me, function, RequestPanic, attrgetter("error")))
+    return (yield from catch_failed_call(me, function, CallFailed, attrgetter("error")))
 
 
 @mesh("Service.key", "() -> K", process=True)

@@ -48,6 +48,3 @@ Timeout = TimeoutVariant()
 NoProcess = NoProcessVariant()
 NoConnection = NoConnectionVariant()
 Overloaded = OverloadedVariant()
-
-NO_HOST = "noproc: no connected node hosts "
-"""The start of the reason for a call of a sharded service that has no host at present."""

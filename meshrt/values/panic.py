@@ -1,7 +1,5 @@
 """The exceptions for panics and startup failures."""
 
-lazy from typing import Any
-
 
 class Panic(Exception):
     """A panic, which crashes the running process.
@@ -15,29 +13,6 @@ class Panic(Exception):
     def __init__(self, message: str) -> None:
         super().__init__(message)
         self.message = message
-
-
-class CallPanic(Panic):
-    """The panic of a process whose call failed.
-
-    `crash_site` is the position and node of the crash that failed the call, or is empty.
-    `status` is the status of the reply (`meshrt.cluster.wire.statuses`), if the call has one.
-    """
-
-    error: Any
-    status: int | None = None
-    crash_site = ""
-
-
-class RequestPanic(CallPanic):
-    """The panic of a failed call of a service or an entity, which `Service.attempt` catches.
-
-    `error` is a `CallError`. `is_undone` is true if the handler of an entity has panicked.
-    `is_transient` is true after a timeout, a lost connection, an overload or an unknown outcome.
-    """
-
-    is_undone = False
-    is_transient: bool
 
 
 class RetryRequested(Panic):

@@ -288,7 +288,7 @@ def test_token_cannot_send_polls_or_ill_typed_values(boards: Any, nodes: list[Bo
         (calls, statuses.INCOMPATIBLE, "that a token can use"),
         (ill_typed, statuses.FORBIDDEN, "cannot accept the values"),
         (malformed, statuses.INCOMPATIBLE, "cannot read the request"),
-        (wrong_keys, statuses.PANICKED, "must have the type String"),
+        (wrong_keys, statuses.REFUSED, "must have the type String"),
     ):
         received = replies(nodes[0].address, token_for("Board", "Wall"), *sent)
         assert [(r.status, text in str(r.value)) for r in received] == [(status, True)] * len(sent)

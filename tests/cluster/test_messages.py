@@ -143,9 +143,9 @@ def test_rejected_service_calls_crash_only_the_caller(
         ("long argument", too_long),
         ("no service", f"{failed}: the process is not an instance of Store"),
         ("argument", f"{failed}: refused: unknown type Main.Item .* in an argument"),
-        ("reply", f"{failed}: refused: unknown type Main.Crate .* in the result"),
-        ("regex", f"{failed}: refused: cannot send a value of type Regex to another node"),
-        ("long reply", f"{failed}: refused: {too_long}"),
+        ("reply", f"{failed}: unknown type Main.Crate .* in the result"),
+        ("regex", f"{failed}: cannot send a value of type Regex to another node"),
+        ("long reply", f"{failed}: {too_long}"),
         (
             "types",
             rf"{failed}: refused: price\(Float\) -> Int does not match .* price\(Int\) -> Int",

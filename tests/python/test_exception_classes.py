@@ -5,16 +5,11 @@ import pickle
 import pytest
 
 from meshrt import python
-from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows.python import from_workflow_error, to_workflow_error
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.values import workflow_error
-
-
-def entity_failure(status: int) -> Exception:
-    return EntityCallFailed("Total.get", status, "the reason")
+from meshrt.values.failure import Cause, Failure
 
 
 def copies(error: Exception) -> list[Exception]:
@@ -23,22 +18,31 @@ def copies(error: Exception) -> list[Exception]:
 
 
 @pytest.mark.parametrize(
-    ("failure", "cls", "kind"),
+    ("status", "cls", "kind"),
     [
-        (entity_failure(statuses.UNAVAILABLE), python.CallUnavailable, "NoProcess"),
-        (entity_failure(statuses.OVERLOADED), python.CallUnavailable, "Overloaded"),
-        (entity_failure(statuses.PANICKED), python.CallRejected, "Crashed"),
-        (entity_failure(statuses.REFUSED), python.CallRejected, "Refused"),
-        (entity_failure(statuses.UNKNOWN), python.CallInDoubt, "Timeout"),
-        (entity_failure(statuses.INCOMPATIBLE), python.IncompatibleBuild, None),
-        (entity_failure(statuses.UNAUTHENTICATED), python.AuthenticationFailed, None),
-        (CallFailed("noproc"), python.CallUnavailable, "NoProcess"),
-        (CallFailed("timeout: no reply"), python.CallInDoubt, "Timeout"),
-        (CallFailed("noconnection"), python.CallInDoubt, "NoConnection"),
-        (CallFailed("exit: noproc"), python.CallInDoubt, "Crashed"),
+        (Cause.UNAVAILABLE, python.CallUnavailable, "NoProcess"),
+        (Cause.NO_PROCESS, python.CallUnavailable, "NoProcess"),
+        (Cause.NO_SERVICE, python.CallUnavailable, "NoProcess"),
+        (Cause.OVERLOADED, python.CallUnavailable, "Overloaded"),
+        (Cause.NO_ROOM, python.CallUnavailable, "Overloaded"),
+        (Cause.PANICKED, python.CallRejected, "Crashed"),
+        (Cause.REFUSED, python.CallRejected, "Refused"),
+        (Cause.BLOCKED, python.CallRejected, "Refused"),
+        (Cause.EXITED, python.CallInDoubt, "Crashed"),
+        (Cause.TIMEOUT, python.CallInDoubt, "Timeout"),
+        (Cause.NO_CONNECTION, python.CallInDoubt, "NoConnection"),
+        (Cause.NO_REPLY, python.CallInDoubt, "NoReply"),
+        (99, python.CallInDoubt, "NoReply"),
+        (Cause.INCOMPATIBLE, python.IncompatibleBuild, None),
+        (Cause.UNAUTHENTICATED, python.AuthenticationFailed, None),
+        (Cause.FORBIDDEN, python.PermissionDenied, None),
     ],
 )
-def test_failed_call_has_the_class_of_its_kind(failure: Exception, cls: type, kind: str) -> None:
+@pytest.mark.parametrize("target", ["", "Total.get"])
+def test_failed_call_has_the_class_of_its_kind(
+    target: str, status: int, cls: type, kind: str
+) -> None:
+    failure = CallFailed(Failure.decode(status, "the reason"), target)
     for error in copies(to_python_exception(failure)):
         assert (type(error), getattr(error, "kind", None), str(error)) == (cls, kind, str(failure))
 

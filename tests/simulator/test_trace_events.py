@@ -19,7 +19,7 @@ def test_report_names_lost_messages_failed_calls_and_the_notes_of_the_check() ->
     trace, report = normalized(outcome.output), normalized(outcome.failure)
     for event in (
         'a name registers the global name "till" for <pid>',
-        "b failure Till.add(300) to <pid> failed: timeout",
+        "b failure Till.add(300) to <pid> failed: Till.add timed out",
         "a lost a -> b: reply 300",
         "is lost: the caller no longer waits for it",
         'a lost the process <pid> died in sleeper with 1 unread message: "unread"',

@@ -20,12 +20,12 @@ from weakref import WeakKeyDictionary
 import trio
 
 from meshrt.cluster.remote import responsiveness
-from meshrt.cluster.remote.failures import failure_reason
+from meshrt.cluster.remote.failures import failure_in
 from meshrt.cluster.remote.host import Host
 from meshrt.cluster.remote.instrument import INSTRUMENTS
 from meshrt.cluster.remote.sending import unsendable_message
 from meshrt.cluster.state.calls import DISCONNECTED, TIMED_OUT
-from meshrt.cluster.state.effects import NOCONNECTION, NOPROC
+from meshrt.cluster.state.effects import NOCONNECTION
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import (
     CALL_OK,
@@ -41,6 +41,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
+from meshrt.values.failure import NO_CONNECTION, NO_PROCESS, Failure
 lazy from meshrt.cluster.remote.remote_pid import RemotePid
 lazy from meshrt.cluster.state.session import Session
 lazy from meshrt.cluster.wire.connection import Connection
@@ -167,17 +168,17 @@ class Requests:
         handler: tuple[str, str, str],
         args: tuple[Any, ...],
         ms: int | None,
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
+        """Call a remote service. Return `(reply, None)` or `(None, failure)`."""
         cluster = self._host.cluster
         timeout = inf if ms is None else ms / 1000 if ms > 0 else 0.0
         triple = pid.triple
         session = cluster.session_with(triple)
         if session is None:
-            text = (NOPROC if triple.node == cluster.name else NOCONNECTION).text
+            failure = NO_PROCESS if triple.node == cluster.name else NO_CONNECTION
             for instrument in INSTRUMENTS:
-                instrument.call_failed(pid, handler, args, text)
-            return None, text
+                instrument.call_failed(pid, handler, args, str(failure))
+            return None, failure
         service, name, types = handler
         request = Request(
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
@@ -188,10 +189,10 @@ class Requests:
         timed_out = reply.status is CallStatus.TIMEOUT
         if timed_out and reply is not _NOT_SENT:
             session.connection.send(CancelCall(request.request), me.number)
-        text = record_timeout(handler, ms or 0) if timed_out else failure_reason(reply)
+        failure = record_timeout(handler, ms or 0) if timed_out else failure_in(reply)
         for instrument in INSTRUMENTS:
-            instrument.call_failed(pid, handler, args, text)
-        return None, text
+            instrument.call_failed(pid, handler, args, str(failure))
+        return None, failure
 
     def request_all(
         self,

@@ -20,6 +20,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
 from meshrt.system.redaction import abbreviate
+from meshrt.values.failure import Failure
 lazy from meshrt.cluster.state.cluster import Cluster
 
 MAX_REASON_LENGTH = 4096
@@ -56,7 +57,7 @@ class Router(Protocol):
         handler: tuple[str, str, str],
         args: tuple[Any, ...],
         ms: int | None,
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         """Call a remote service. See `Pid.call`."""
 
     def flush(self) -> None:
@@ -152,7 +153,7 @@ class RemotePid(Pid):
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         assert isinstance(me, Process)
         return self.router.request(me, self, handler, arguments, ms)
 

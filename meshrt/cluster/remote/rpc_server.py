@@ -16,6 +16,7 @@ import trio
 
 from meshrt.cluster.remote.failures import failure_reply
 from meshrt.cluster.remote.host import Host
+from meshrt.cluster.remote.remote_pid import text_to_wire
 from meshrt.cluster.state.calls import refused_while_stopping
 from meshrt.cluster.state.effects import StartProcess
 from meshrt.cluster.terms.primitives import PidTriple
@@ -28,17 +29,21 @@ from meshrt.cluster.wire.messages import (
     TracedCall,
     TracedRequest,
 )
-from meshrt.process.behaviours.call_failure import CallFailed, exit_failure, with_crash_site
+from meshrt.process.behaviours.call_failure import (
+    exit_failure,
+    panic_failure,
+)
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.function_references import find_entry
 from meshrt.process.core.process import Process, local
-from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, Reason
+from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.spawning import spawn, spawn_entry
 from meshrt.process.core.trio_call import exit_of
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.failure import NO_PROCESS, Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.process.core.pid import Pid
@@ -181,18 +186,18 @@ def serve(host: RpcHost, connection: Connection, request: Request) -> None:
     if request.request:
         client = Caller(host, connection, request.request, request.number)
     if process is None:
-        reason: str | None = NOPROC.text
+        failure: Failure | None = NO_PROCESS
     else:
         name = (request.service, request.handler, request.types)
         context = request.context if request.__class__ is TracedRequest else ""
-        reason = accept(process, name, request.args, client, context)
-    if reason is None:
+        failure = accept(process, name, request.args, client, context)
+    if failure is None:
         return
     if client is not None:
-        client.fail(reason)
+        client.fail(failure)
     elif process is not None:
         # A cast has no reply, so log the error.
-        host.report(f"cast from {connection.peer.name} dropped: {CallFailed(reason).text}")
+        host.report(f"cast from {connection.peer.name} dropped: {failure}")
 
 
 class Caller:
@@ -218,15 +223,11 @@ class Caller:
         reply = CallReply(self._request, CALL_OK, value, "")
         reason = self._host.handle_call(self._connection, reply, self.number)
         if reason is not None:
-            self.fail(f"refused: {reason}")
+            self.fail(Failure(Cause.NO_REPLY, reason))
 
-    def fail(self, text: str, status: CallStatus = CallStatus.FAILED) -> None:
-        """Reply with the error `text`, and with its crash site if it has one.
-
-        A `Refusal` determines the status.
-        """
-        reply = failure_reply(self._request, text, status)
-        self._host.handle_call(self._connection, reply, self.number)
+    def fail(self, failure: Failure) -> None:
+        """Reply with a failure."""
+        self._host.handle_call(self._connection, failure_reply(self._request, failure), self.number)
 
     def track(self, request: OpenCall | None) -> None:
         """Record `request` for the peer's `CancelCall`, or remove it again if it is None."""
@@ -270,8 +271,14 @@ class _CallTask(Caller, CallWorker):
         assert reason is not None
         if process.role is self:
             self.release()
-            word = "panic" if reason.kind == "error" else "exit"
-            self.fail(with_crash_site(f"{word}: {reason.text}", reason.crash_site))
+            self.fail(panic_failure(reason) if reason.kind == "error" else exit_failure(reason))
+
+    def fail(self, failure: Failure, status: CallStatus = CallStatus.FAILED) -> None:
+        """Reply with the error that `Node.call` returns (see `meshrt.cluster.state.calls`)."""
+        word = {Cause.PANICKED: "panic", Cause.EXITED: "exit"}.get(failure.cause, "refused")
+        site = text_to_wire(failure.crash_site) or None
+        reply = CallReply(self._request, status, site, text_to_wire(f"{word}: {failure.text}"))
+        self._host.handle_call(self._connection, reply, self.number)
 
     def abandon(self, reason: Reason = KILLED) -> None:
         """Stop the function without a reply."""

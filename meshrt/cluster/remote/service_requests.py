@@ -13,27 +13,26 @@ from typing import Any, Final
 from meshrt.cluster.remote.failures import failure_reply
 from meshrt.cluster.remote.remote_pid import RemotePid
 from meshrt.cluster.wire.messages import CallReply, CallStatus, Request, TracedRequest
-from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.process.behaviours.ask import ASK, refusal_of
-from meshrt.process.behaviours.call_failure import OVERLOADED, BlockedRefusal, CallFailed, Refusal
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     STOP,
     DeferredRequest,
     accept,
     record_timeout,
-    timeout_reason,
+    timeout_failure,
 )
-from meshrt.process.behaviours.token_backlog import NO_ROOM, label_of, token_refusal
+from meshrt.process.behaviours.token_backlog import label_of, token_refusal
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.message_types import portable, with_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
-from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.failure import MAILBOX_FULL, NO_PROCESS, Cause, Failure
 from meshrt.values.structs.typed_names import global_name
 lazy from meshrt.cluster.wire.connection import Connection
 
@@ -44,7 +43,7 @@ if _IS_TRACING:
 HandlerName = tuple[str, str, str]
 """A `Handler.full_name`."""
 
-_Attempt = Generator[Any, Any, tuple[Any, str | None]]
+_Attempt = Generator[Any, Any, tuple[Any, Failure | None]]
 
 DELIVERY: Final = ("Process", "deliver", "")
 """The handler in a request that asks the receiver's node to confirm a delivery."""
@@ -54,6 +53,9 @@ MAX_BACKLOG: Final = 10_000
 
 NAME_GRACE: Final = 2.0
 """The seconds for which a request waits for a missing name, whose service may be restarting."""
+
+_ABSENT: Final = (Cause.NO_PROCESS, Cause.NO_SERVICE)
+_MALFORMED: Final = Failure(Cause.INCOMPATIBLE, "malformed delivery")
 
 # The first and the longest pause between two attempts, in milliseconds.
 _FIRST_PAUSE: Final = 2
@@ -82,10 +84,10 @@ def call(
         steps = _repeat(me, target, handler[0], attempt, end, arguments, waits_for_room=False)
         return (yield from steps)
     except CallFailed as failure:
-        if failure.kind != "timeout":
+        if failure.cause is not Cause.TIMEOUT:
             raise
     # The attempt knows only the time that was left for it.
-    raise CallFailed(timeout_reason(handler, round(timeout * 1000)))
+    raise CallFailed(timeout_failure(handler, round(timeout * 1000)))
 
 
 def deliver(
@@ -122,9 +124,9 @@ def with_room(
         try:
             return (yield from request()), None
         except CallFailed as failure:
-            if not failure.reason.startswith(NO_ROOM):
+            if failure.cause is not Cause.NO_ROOM:
                 raise
-            return None, failure.reason
+            return None, failure.failure
 
     end = monotonic() + timeout
     return (yield from _repeat(me, NULL_PID, "", attempt, end, (), waits_for_room=False))
@@ -134,21 +136,21 @@ def serve_delivery(process: Process, connection: Connection, request: Request) -
     """Perform a peer's request for `DELIVERY` or `ASK`, and reply."""
     context = request.context if request.__class__ is TracedRequest else ""
     accept_fields = accept_ask if request.handler == ASK[1] else accept_delivery
-    reason = accept_fields(process, request.args, context)
-    if reason is None:
+    failure = accept_fields(process, request.args, context)
+    if failure is None:
         connection.send(CallReply(request.request, CallStatus.OK, None, ""), 0)
     else:
-        connection.send(failure_reply(request.request, reason), 0)
+        connection.send(failure_reply(request.request, failure), 0)
 
 
-def accept_ask(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
+def accept_ask(process: Process, fields: tuple[Any, ...], context: str) -> Failure | None:
     """Deliver the message of an `ASK`, which its type may follow. Return None or a refusal."""
     if not fields:
-        return Refusal("refused: malformed delivery")
+        return _MALFORMED
     return _enqueue(process, None, fields, context, limits_backlog=False)
 
 
-def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> str | None:
+def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> Failure | None:
     """Perform a `DELIVERY`, or check for room if it has no message. Return None or a refusal."""
     match fields:
         case ((str(service), str(name), str(types), *_), tuple(arguments), *_):
@@ -156,21 +158,21 @@ def accept_delivery(process: Process, fields: tuple[Any, ...], context: str) -> 
         case (None, (_, *_) as arguments, *_):
             return _enqueue(process, None, tuple(arguments), context)
         case () if not process.alive:
-            return NOPROC.text
+            return NO_PROCESS
         case ():
-            return OVERLOADED if process.unread >= MAX_BACKLOG else None
-    return Refusal("refused: malformed delivery")
+            return MAILBOX_FULL if process.unread >= MAX_BACKLOG else None
+    return _MALFORMED
 
 
 def is_alive(me: Process, pid: Pid) -> Generator[Any, Any, bool]:
     """Ask the node of a process whether it is alive. In a client, this can raise `CallFailed`."""
     try:
-        _, reason = yield from pid.call(me, DELIVERY, (), CALL_TIMEOUT)
-    except CallFailed as failure:
-        if failure.kind not in (NOPROC.text, OVERLOADED):
+        _, failure = yield from pid.call(me, DELIVERY, (), CALL_TIMEOUT)
+    except CallFailed as panic:
+        if panic.cause not in (*_ABSENT, Cause.OVERLOADED):
             raise
-        reason = failure.kind
-    return reason is None or not reason.startswith((NOPROC.text, "noconnection"))
+        failure = panic.failure
+    return failure is None or failure.cause not in (*_ABSENT, Cause.NO_CONNECTION)
 
 
 def whereis(name: str) -> Pid:
@@ -196,18 +198,20 @@ def _repeat(
     name_end = min(end, monotonic() + NAME_GRACE) if isinstance(target, str) else -inf
     pause = _FIRST_PAUSE
     while True:
-        reply, reason = yield from attempt(_resolve(target, service))
-        if reason is None:
+        reply, failure = yield from attempt(_resolve(target, service))
+        if failure is None:
             return reply
-        is_missing = reason == NOPROC.text
-        is_full = reason.startswith(OVERLOADED if waits_for_room else NO_ROOM)
+        is_missing = failure.cause is Cause.NO_PROCESS
+        is_full = failure.cause is Cause.NO_ROOM or (
+            waits_for_room and failure.cause is Cause.OVERLOADED
+        )
         limit = name_end if is_missing else end if is_full else -inf
         if is_full and (label := label_of(arguments)):
             pause = max(pause, label.size // _BYTES_PER_MS)
         # The last attempt needs time for its reply, or its failure would look like a timeout.
         if monotonic() + 2 * pause / 1000 >= limit:
             is_named = is_missing and isinstance(target, str)
-            raise failure_for(_missing(str(target)) if is_named else reason)
+            raise failure_for(_missing(str(target)) if is_named else failure)
         yield from me.sleep(pause)
         pause = min(2 * pause, _MAX_PAUSE)
 
@@ -219,35 +223,36 @@ def _resolve(target: Pid | str, service: str) -> Pid:
     return whereis(target) if pid is NULL_PID else pid
 
 
-def _missing(name: str) -> str:
+def _missing(name: str) -> Failure:
     node = CURRENT_NODE.value
-    reason = f"noproc: no process has the global name `{name}`"
+    text = f"no process has the global name `{name}`"
     if node is not None and node.cluster.is_started:
-        return (
-            f"{reason}. A name disappears with its process or node. To register it again, see "
+        text += (
+            ". A name disappears with its process or node. To register it again, see "
             '"Keeping a named service available" in docs/how-to/clients.md'
         )
-    return f"{reason} in this program, which is not connected to a cluster"
+    else:
+        text += " in this program, which is not connected to a cluster"
+    return Failure(Cause.NO_SERVICE, text)
 
 
-def failure_for(reason: str) -> CallFailed:
-    """Return the failure of a request with `reason`, as a client must classify it."""
-    if isinstance(reason, BlockedRefusal):
+def failure_for(failure: Failure) -> CallFailed:
+    """Return the panic for a failed request, as a client must classify it."""
+    if failure.cause is Cause.BLOCKED:
         # The caller is not at fault, and the same call succeeds once the nodes have been repaired.
-        return CallFailed(f"{NOPROC.text}: {reason.removeprefix('refused: ')}")
-    if isinstance(reason, Refusal):
-        return incompatible(reason.removeprefix("refused: "))
-    return CallFailed(reason)
+        return CallFailed(failure._replace(cause=Cause.UNAVAILABLE))
+    if failure.cause is Cause.INCOMPATIBLE:
+        return incompatible(failure.text)
+    return CallFailed(failure)
 
 
 def incompatible(text: str) -> CallFailed:
-    """Return the failure of a request that was refused because of the difference `text`."""
-    failure = CallFailed(f"exit: {text}. Build the caller and the service from the same source")
-    failure.status = INCOMPATIBLE
-    return failure
+    """Return the panic for a request that was refused because of the difference `text`."""
+    advice = "Build the caller and the service from the same source"
+    return CallFailed(Failure(Cause.INCOMPATIBLE, f"{text}. {advice}"))
 
 
-def cast_refusal(arguments: tuple[Any, ...], *, must_wait: bool) -> str | None:
+def cast_refusal(arguments: tuple[Any, ...], *, must_wait: bool) -> Failure | None:
     """Return the `token_refusal` for a client's cast, or None if the client has no token."""
     label = label_of(arguments)
     return None if label is None else token_refusal(label.token, must_wait=must_wait)
@@ -260,7 +265,7 @@ def _enqueue(
     context: str,
     *,
     limits_backlog: bool = True,
-) -> str | None:
+) -> Failure | None:
     """Deliver a cast or a message. Return None, or the reason why it was not delivered."""
     if (refusal := refusal_of(process, MAX_BACKLOG if limits_backlog else inf)) is not None:
         return refusal
@@ -285,23 +290,23 @@ class _Caller:
     def reply(self, value: Any, /) -> None:
         self._process.resume(self, (value, None))
 
-    def fail(self, text: str, /) -> None:
-        self._process.resume(self, (None, text))
+    def fail(self, failure: Failure, /) -> None:
+        self._process.resume(self, (None, failure))
 
 
 def _call_local(
     me: Process, process: Process, handler: HandlerName, arguments: tuple[Any, ...], end: float
 ) -> _Attempt:
     if not process.alive:
-        return None, NOPROC.text
+        return None, NO_PROCESS
     if handler == DELIVERY and not arguments:
         return None, None
     # Calls that have timed out stay in the mailbox of a service that hangs.
     if process.unread >= MAX_BACKLOG and handler != STOP:
-        return None, OVERLOADED
+        return None, MAILBOX_FULL
     caller = _Caller(me)
-    if (reason := accept(process, handler, arguments, caller, _context_of(me))) is not None:
-        return None, reason
+    if (failure := accept(process, handler, arguments, caller, _context_of(me))) is not None:
+        return None, failure
     timer = None
     if end < inf:
         timer = scheduler.timers.start(
@@ -309,7 +314,7 @@ def _call_local(
         )
     me.awaiting = caller
     try:
-        outcome: tuple[Any, str | None] = yield
+        outcome: tuple[Any, Failure | None] = yield
         return outcome
     finally:
         if caller.tracked is not None:
@@ -323,14 +328,14 @@ def _call_remote(
 ) -> _Attempt:
     # The other node does not limit calls. Only a service that may hang costs a further round trip.
     if pid in _unanswered and handler != STOP:
-        _, reason = yield from pid.call(me, DELIVERY, (), _ms_until(end))
-        if reason is not None:
-            return None, reason
+        _, failure = yield from pid.call(me, DELIVERY, (), _ms_until(end))
+        if failure is not None:
+            return None, failure
     is_answered = False
     try:
-        reply, reason = yield from pid.call(me, handler, arguments, _ms_until(end))
-        is_answered = reason is None or not reason.startswith("timeout")
-        return reply, reason
+        reply, failure = yield from pid.call(me, handler, arguments, _ms_until(end))
+        is_answered = failure is None or failure.cause is not Cause.TIMEOUT
+        return reply, failure
     finally:
         _unanswered.pop(pid, None)
         if not is_answered:

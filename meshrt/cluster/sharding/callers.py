@@ -11,11 +11,11 @@ from meshrt.cluster.remote.rpc_server import Caller
 from meshrt.cluster.sharding.protocol.entries import Cancel, Entry, Operation
 from meshrt.cluster.sharding.router import Router
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire.messages import CallStatus, ShardCallMoved
+from meshrt.cluster.wire.messages import ShardCallMoved
 from meshrt.process.behaviours.service import DeferredRequest
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import CALL_ADDRESS, dead, local
-from meshrt.process.core.reason import NOCONNECTION, Reason
+from meshrt.process.core.reason import Reason
 lazy from meshrt.cluster.node.driver import Node
 lazy from meshrt.cluster.wire.connection import Connection
 
@@ -33,10 +33,6 @@ class KeyCaller(Caller):
     entry: Entry
     is_waiting: bool
     is_open: bool
-
-    def fail(self, text: str, status: CallStatus = CallStatus.FAILED) -> None:
-        """Fail the call. The reason `noconnection` has a status that lets a monitor ask again."""
-        super().fail(text, CallStatus.INTERRUPTED if text == NOCONNECTION.text else status)
 
     def address(self) -> Pid:
         """Return the reply address, which is on the caller's node."""

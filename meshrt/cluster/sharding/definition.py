@@ -40,7 +40,7 @@ from meshrt.cluster.sharding.router import checked_shard
 from meshrt.cluster.sharding.services import NO_KEY, SERVICES, Sharded, StateFunction
 from meshrt.cluster.sharding.watches import ShardedWatch
 from meshrt.cluster.watches.definition import Watch
-from meshrt.process.behaviours.call_failure import REJECTED, CallFailed
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import (
     CALL_OBSERVERS,
     CALL_TIMEOUT,
@@ -57,6 +57,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.runtime_metrics import collector
 from meshrt.values import Panic
 from meshrt.values.collections.list import List
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 
@@ -90,7 +91,7 @@ class KeyTarget(Pid):
 
     def call(
         self, me: Any, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         operation: Operation
         if handler != DELIVERY:
             operation = _invocation(handler, arguments, self.id, self.delay)
@@ -102,7 +103,7 @@ class KeyTarget(Pid):
         try:
             reply = yield from router.call(me, self.service, self.key, operation, handler, ms)
         except CallFailed as failure:
-            return None, failure.reason
+            return None, failure.failure
         return reply, None
 
 
@@ -359,7 +360,8 @@ def _invocation(
 def _checked_options(id_: str | None, after: int | None) -> tuple[str | None, int | None]:
     """Return the id and the delay of a request. Raises `CallFailed` if the id is too long."""
     if id_ is not None and (size := len(id_.encode(errors="surrogatepass"))) > MAX_ID_BYTES:
-        raise CallFailed(f"{REJECTED}: the id has {size} bytes, but the limit is {MAX_ID_BYTES}")
+        text = f"the id has {size} bytes, but the limit is {MAX_ID_BYTES}"
+        raise CallFailed(Failure(Cause.REFUSED, text))
     return id_, None if after is None else max(after, 0)
 
 

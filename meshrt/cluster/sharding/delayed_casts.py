@@ -27,6 +27,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.system.wall_clock import wall_clock
+from meshrt.values.failure import Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 
@@ -35,7 +36,7 @@ class DelayedCasts:
 
     __slots__ = ("_charges", "_named", "_process", "_refuse", "_test_timers", "_timers")
 
-    def __init__(self, process: Process, refuse: Callable[[Entry, str], None]) -> None:
+    def __init__(self, process: Process, refuse: Callable[[Entry, Failure], None]) -> None:
         self._process = process
         self._refuse = refuse
         self._timers: dict[DelayedCast, Timer] = {}

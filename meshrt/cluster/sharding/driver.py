@@ -36,7 +36,6 @@ from meshrt.cluster.terms.codec import MAX_ARRAY
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire import messages as wire
 from meshrt.cluster.wire.peer_log import Reporter
-from meshrt.process.behaviours.call_failure import Refusal
 from meshrt.process.core.key_pid import KEY_ROUTER
 from meshrt.process.core.process import OPEN_CALL_ADDRESS
 from meshrt.process.core.scheduler import scheduler
@@ -46,6 +45,7 @@ from meshrt.process.observe.runtime_metrics import SHARDED_ROUNDS
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.collections.list import List
+from meshrt.values.failure import Cause, Failure
 lazy from meshrt.cluster.node.driver import Node
 lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.process.core.timers import Timer
@@ -281,7 +281,8 @@ class Driver:
         except ProtocolError as error:
             self._node.report(f"request from {peer.incarnation.name} refused: {error}")
             if request is not None:
-                Caller(self._node, connection, request, 0).fail(Refusal(f"refused: {error}"))
+                failure = Failure(Cause.INCOMPATIBLE, str(error))
+                Caller(self._node, connection, request, 0).fail(failure)
             return
         number = member.marker.round
         entry = Entry(operation, peer.incarnation, request, number, peer.serial, context)

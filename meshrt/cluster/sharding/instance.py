@@ -33,6 +33,7 @@ from meshrt.cluster.sharding.trial import Trial
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
+from meshrt.values.failure import Failure
 lazy from meshrt.cluster.node.driver import Node
 
 CONFLICT = Reason("custom", "conflict")
@@ -71,8 +72,8 @@ class KeyHost(Protocol):
     def pid_of(self, key: Key, id_: int) -> KeyPid:
         """Return the pid of the key `key` with the ID `id_`."""
 
-    def refuse(self, entry: Entry, reason: str) -> None:
-        """Fail a call with `reason`, or report that a cast or a message is dropped."""
+    def refuse(self, entry: Entry, failure: Failure) -> None:
+        """Fail a call, or report that a cast or a message is dropped."""
 
     def save(self, instance: KeyInstance, image: Image) -> Snapshot:
         """Return the snapshot of a key that moves. It is `Lost` if `image` cannot be sent."""

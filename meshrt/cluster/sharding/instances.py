@@ -34,18 +34,18 @@ from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.terms.codec import Unsendable
 from meshrt.cluster.wire.peer_log import Reporter
 from meshrt.process.behaviours.ask import refusal_of
-from meshrt.process.behaviours.call_failure import OVERLOADED, BlockedRefusal, CallFailed, Refusal
 from meshrt.process.behaviours.delayed_messages import Delivery, schedule
 from meshrt.process.behaviours.service import STOP, DeferredRequest, accept
-from meshrt.process.behaviours.token_backlog import NO_ROOM, label_of
+from meshrt.process.behaviours.token_backlog import label_of
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.links import by_request
 from meshrt.process.core.message_types import portable, with_type
-from meshrt.process.core.reason import NOCONNECTION, NOPROC, NORMAL, Reason
+from meshrt.process.core.reason import NORMAL, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import SystemMessage
 from meshrt.process.core.unique_ids import new_id
+from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, NO_PROCESS, Cause, Failure
 lazy from meshrt.cluster.node.driver import Node
 
 # The seconds for which a restarted key must run before it gets the rest of a long backlog.
@@ -239,7 +239,7 @@ class Instances:
 
     def fail_remote_calls(self) -> None:
         """Fail all waiting entries, and the requests of other nodes that have not been answered."""
-        self.region.fail_waiting(NOCONNECTION.text)
+        self.region.fail_waiting(NO_CONNECTION)
         callers = [
             getattr(request, "client", None)
             for server in self.servers()
@@ -249,7 +249,7 @@ class Instances:
             callers += [monitor.caller for monitor in getattr(instance, "monitors", None) or ()]
         for caller in callers:
             if isinstance(caller, KeyCaller) and caller.entry.sender is not None:
-                caller.fail(NOCONNECTION.text)
+                caller.fail(NO_CONNECTION)
 
     # ---------------------------------------------------------------------------------- entries
 
@@ -263,7 +263,7 @@ class Instances:
         elif isinstance(instance, Blocked) and _can_wait(entry):
             self._keep(instance, entry)
         elif isinstance(operation, ops.Undecoded) and not isinstance(instance, Blocked):
-            self.refuse(entry, Refusal(f"refused: {operation.problem} in an argument"))
+            self.refuse(entry, Failure(Cause.INCOMPATIBLE, f"{operation.problem} in an argument"))
         elif not isinstance(instance, KeyServer | Dormant | Blocked) or (
             isinstance(operation, ops.PidOperation) and operation.id != instance.id
         ):
@@ -272,7 +272,8 @@ class Instances:
                 self._accept_at_address(instance, request, entry)
             elif entry.request is not None:
                 has_run = isinstance(operation, ops.OpenCall)
-                self.refuse(entry, "exit: the key has lost its state" if has_run else NOPROC.text)
+                lost = Failure(Cause.EXITED, "the key has lost its state")
+                self.refuse(entry, lost if has_run else NO_PROCESS)
         elif isinstance(operation, ops.Start):
             instance.is_used = True
             self._callers.of(entry, 0).reply(instance.id)
@@ -283,12 +284,13 @@ class Instances:
         else:
             self._perform(self.wake(instance) if isinstance(instance, Dormant) else instance, entry)
 
-    def refusal_to_wait(self, entry: Entry) -> str | None:
+    def refusal_to_wait(self, entry: Entry) -> Failure | None:
         """Refuse a token's request, which a slot would hold without a charge. It is repeated."""
         match entry.operation:
             case ops.Invoke(_, arguments) | ops.ClientCast((_, tuple(arguments))):
                 if label := label_of(arguments):
-                    return f"{NO_ROOM} `{label.token}` has a request for a key that moves or stops"
+                    text = f"the token `{label.token}` has a request for a key that moves or stops"
+                    return Failure(Cause.NO_ROOM, text)
         return None
 
     def _add_watcher(self, instance: KeyInstance, entry: Entry) -> OpenMonitor | None:
@@ -314,7 +316,7 @@ class Instances:
                 if (monitor := self._add_watcher(server, entry)) is not None:
                     server.extras.address_monitors.setdefault(number, []).append(monitor)
             case _:
-                self.refuse(entry, "noproc: the process is a reply address")
+                self.refuse(entry, Failure(Cause.NO_SERVICE, "the process is a reply address"))
 
     def _invoke(self, server: KeyServer, entry: Entry, invoke: ops.Invoke) -> None:
         process = server.process
@@ -323,12 +325,12 @@ class Instances:
         # A call whose caller has left has no number, and its reply goes nowhere.
         is_call = entry.request is not None or (handler is not None and handler.replies)
         wrap = None
-        reason: str | None = None
+        reason: Failure | None = None
         if isinstance(invoke, ops.InvokeWithOptions):
             wrap = partial(WithOptions, server, invoke)
             is_call = handler is not None and handler.replies and invoke.delay is None
             if isinstance(handler, PollHandler):
-                reason = Refusal("refused: the poll of a watch takes no options")
+                reason = Failure(Cause.INCOMPATIBLE, "the poll of a watch takes no options")
             elif entry.request is not None and not is_call:
                 # A client must not get around its backlog by delaying its casts.
                 reason = refusal_of(process, MAX_BACKLOG - len(server.casts))
@@ -381,7 +383,7 @@ class Instances:
             case ops.OpenCall(_, name):
                 self._reopen(server, entry, name)
 
-    def _confirm(self, entry: Entry, refusal: str | None) -> None:
+    def _confirm(self, entry: Entry, refusal: Failure | None) -> None:
         if refusal is None:
             self._callers.of(entry, 0).reply(None)
         else:
@@ -403,7 +405,7 @@ class Instances:
         match entry.operation:
             case ops.Stop():
                 self._stop_blocked(blocked, NORMAL)
-                self.refuse(entry, NOPROC.text)
+                self.refuse(entry, NO_PROCESS)
             case ops.Exit(_, _, kind, text):
                 effect = by_request(Reason(kind, text), False)  # type: ignore[arg-type]
                 if isinstance(effect, Reason):
@@ -411,12 +413,10 @@ class Instances:
             case ops.Delivery(_, ()):
                 # This is the query of `Process.alive`.
                 self._confirm(entry, None)
-            case operation:
+            case _:
                 title = self.sharded.title(blocked.key)
                 text = f"{title} is blocked, because this build cannot read its state"
-                has_run = isinstance(operation, ops.OpenCall)
-                reason = f"exit: {text}" if has_run else BlockedRefusal(f"refused: {text}")
-                self.refuse(entry, reason)
+                self.refuse(entry, Failure(Cause.BLOCKED, text))
 
     def _keep(self, blocked: Blocked, entry: Entry) -> None:
         operation = entry.operation
@@ -424,7 +424,7 @@ class Instances:
             # It has its place among the other messages, and no longer depends on a round.
             operation = ops.Message(operation.id, operation.message)
         if not blocked.keep(Entry(operation, context=entry.context)):
-            self.refuse(entry, OVERLOADED)
+            self.refuse(entry, MAILBOX_FULL)
 
     def _stop_blocked(self, blocked: Blocked, reason: Reason) -> None:
         self.state_lost(blocked.key, "incompatible", "the blocked key has been stopped")
@@ -442,17 +442,20 @@ class Instances:
 
         scheduler.timers.start(monotonic() + _BACKLOG_DELAY, resume, awaited=True)
 
-    def refuse(self, entry: Entry, reason: str) -> None:
-        """Fail a call with `reason`, or report that a cast or a message is dropped."""
+    def refuse(self, entry: Entry, failure: Failure) -> None:
+        """Fail a call, or report that a cast or a message is dropped."""
         operation = entry.operation
+        if isinstance(operation, ops.OpenCall) and not failure.may_have_run:
+            # Its handler has already run, on the node from which the key has come.
+            failure = failure._replace(cause=Cause.NO_REPLY)
         if entry.request is not None:
-            self._callers.of(entry, 0).fail(reason)
+            self._callers.of(entry, 0).fail(failure)
         elif not operation.is_control:
             DEAD_LETTERS["key_refused"] += 1
             subject = "message"
             if isinstance(operation, ops.Invoke):
                 subject = f"request `{operation.handler[1]}`"
-            self.report(f"{self.sharded.name}: {subject} dropped: {CallFailed(reason).text}")
+            self.report(f"{self.sharded.name}: {subject} dropped: {failure}")
 
 
 def _can_wait(entry: Entry) -> bool:

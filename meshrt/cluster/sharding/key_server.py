@@ -354,7 +354,7 @@ class KeyServer(Server):
             assert isinstance(request, Request)
             if request in self.requests:
                 self.forget(request)
-                request.fail(str(failure))
+                request.fail(failure.failure)
             return True
         if (reason := self._report_failure(me, failure)) is None:
             return False

@@ -26,6 +26,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
+from meshrt.values.failure import NO_PROCESS, Cause, Failure
 lazy from meshrt.cluster.node.driver import Node
 
 
@@ -181,11 +182,11 @@ class KeyPids:
         handler: ops.HandlerName,
         arguments: tuple[Any, ...],
         ms: int | None,
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         """Perform an ask, a confirmed delivery or a stop. The result is as for `Pid.call`."""
         operation: ops.Operation
         if self._shard(pid) is None:
-            return None, NOPROC.text
+            return None, NO_PROCESS
         if handler == ASK:
             operation = ops.Ask(pid.id, arguments)
         elif handler == DELIVERY:
@@ -193,12 +194,13 @@ class KeyPids:
         elif handler == STOP:
             operation = ops.Stop(pid.id)
         else:
-            return None, "noproc: the process is a key, which is called by its key and not its pid"
+            text = "the process is a key, which is called by its key and not its pid"
+            return None, Failure(Cause.NO_SERVICE, text)
         own = me.key_pid
         if own is not None and (own.service, own.key) == (pid.service, pid.key):
             # A key that has started again may still have its earlier pid.
             if own.id != pid.id and self._address(pid) is None:
-                return None, NOPROC.text
+                return None, NO_PROCESS
             if handler == DELIVERY and not arguments:
                 return None, None
         try:
@@ -206,4 +208,4 @@ class KeyPids:
                 yield from self._router.call(me, pid.service, pid.key, operation, handler, ms)
             ), None
         except CallFailed as failure:
-            return None, failure.reason
+            return None, failure.failure

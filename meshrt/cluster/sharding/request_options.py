@@ -14,24 +14,25 @@ from meshrt.cluster.terms.codec import UnknownType, Unsendable
 from meshrt.cluster.terms.digest import HASH_SIZE, content_digest, hash_value, is_same_content
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.statuses import REUSED_REQUEST_ID
-from meshrt.process.behaviours.call_failure import OVERLOADED, REJECTED
 from meshrt.process.behaviours.service import Handler
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.unique_ids import new_id
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-_NO_REPLY: Final = "exit: the request has already taken effect, but its reply cannot be returned"
-_FULL: Final = (
-    f"{OVERLOADED}: the key has {MAX_BYTES >> 20} MiB of request ids from the last "
-    f"{YOUNG_SECONDS // 60} minutes, and takes no new one"
+_NO_REPLY: Final = "the request has already taken effect, but its reply cannot be returned"
+_FULL: Final = Failure(
+    Cause.OVERLOADED,
+    f"the key has {MAX_BYTES >> 20} MiB of request ids from the last "
+    f"{YOUNG_SECONDS // 60} minutes, and takes no new one",
 )
 # The room that is reserved for the id of an unfinished request, with its digest.
 _RESERVED_BYTES: Final = MAX_ID_BYTES + 256
 
 
-def id_refusal(server: KeyServer, id_: str | None) -> str | None:
-    """Return the reason why the key may have no room for the id of a client's cast, or None.
+def id_refusal(server: KeyServer, id_: str | None) -> Failure | None:
+    """Return the failure of a client's cast for whose id the key may have no room, or None.
 
     The client gets its confirmation before the key reaches the cast, and would not learn of a later
     refusal. So there must also be room for the ids of all requests before it. The gateway
@@ -67,12 +68,12 @@ class WithOptions(StandIn):
                 self._check_repetition(first, digest)
                 return self._repeat(id_, state, arguments)
             if not ids.finished.has_room():
-                raise Rejection(_FULL)
+                raise Rejection(_FULL.cause, _FULL.text)
         except Rejection as rejection:
             if self.replies:
                 raise
             self.record_failure(arguments, str(rejection))
-            server.host.refuse(Entry(self.operation), str(rejection))
+            server.host.refuse(Entry(self.operation), rejection.failure)
             return state
         if not self.defers:
             result = yield from self._perform(me, state, arguments)
@@ -112,16 +113,18 @@ class WithOptions(StandIn):
             data = self._server.host.node.terms.pack([*operation.arguments[: self.arity]])
         except Unsendable as error:
             raise Rejection(
-                f"{REJECTED}: a request with an id cannot contain {error.kind}"
+                Cause.REFUSED, f"a request with an id cannot contain {error.kind}"
             ) from None
         return content_digest(data, (name, operation.delay)) + hash_value(signature)
 
     def _check_repetition(self, first: bytes, digest: bytes) -> None:
         """Raise `Rejection` unless the request with `digest` can get the reply of the `first`."""
         if not is_same_content(first[:-HASH_SIZE], digest[:-HASH_SIZE]):
-            raise Rejection(f"{REJECTED}: {REUSED_REQUEST_ID}")
+            raise Rejection(Cause.REFUSED, REUSED_REQUEST_ID)
         if self.replies and first[-HASH_SIZE:] != digest[-HASH_SIZE:]:
-            raise Rejection(f"{_NO_REPLY}: the id was used by a build with another signature")
+            raise Rejection(
+                Cause.NO_REPLY, f"{_NO_REPLY}: the id was used by a build with another signature"
+            )
 
     def _repeat(self, id_: str, state: object, arguments: tuple[Any, ...]) -> Any:
         """Return the result for a known id, without running the handler. Raises `Rejection`."""
@@ -141,8 +144,8 @@ class WithOptions(StandIn):
 
     def _kept_reply(self, id_: str) -> object:
         if (data := self._server.ids.finished.reply_of(id_)) is None:
-            raise Rejection(f"{_NO_REPLY}: the key does not have it")
+            raise Rejection(Cause.NO_REPLY, f"{_NO_REPLY}: the key does not have it")
         try:
             return self._server.host.node.terms.decode(data)
         except UnknownType, ProtocolError:
-            raise Rejection(f"{_NO_REPLY}: this build cannot read it") from None
+            raise Rejection(Cause.NO_REPLY, f"{_NO_REPLY}: this build cannot read it") from None

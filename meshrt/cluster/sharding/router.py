@@ -14,7 +14,7 @@ from math import inf
 from time import monotonic
 from typing import Any
 
-from meshrt.cluster.remote.failures import failure_reason, failure_reply
+from meshrt.cluster.remote.failures import failure_in, failure_reply
 from meshrt.cluster.remote.sending import require_sendable, unsendable_message
 from meshrt.cluster.sharding.operation_codec import encode_operation
 from meshrt.cluster.sharding.protocol.entries import Cancel, Entry, HandlerName, Invoke, Operation
@@ -30,7 +30,7 @@ from meshrt.cluster.wire.messages import (
     ShardQuery,
     TracedRequest,
 )
-from meshrt.process.behaviours.call_failure import REJECTED, CallFailed, exit_failure
+from meshrt.process.behaviours.call_failure import CallFailed, exit_failure
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.held_effects import HELD, RELEASING, release
 from meshrt.process.core.process import CALL_ADDRESS, Process
@@ -38,6 +38,7 @@ from meshrt.process.core.reason import NOCONNECTION, Reason
 from meshrt.process.core.reply_address import ReplyAddress
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
+from meshrt.values.failure import CALLS_ITSELF, Cause, Failure
 lazy from meshrt.cluster.node.driver import Node
 lazy from meshrt.cluster.sharding.protocol.agreement import Agreement
 lazy from meshrt.cluster.wire.connection import Connection
@@ -161,7 +162,7 @@ class Router:
         region, shard = self.regions[service], checked_shard(key)
         role: object = me.role
         if role is not None and region.running.get(key) is role:
-            raise CallFailed("calling itself")
+            raise CallFailed(CALLS_ITSELF)
         due = inf if ms is None else monotonic() + ms / 1000
         if (owner := self._route(region, shard, due)) is None:
             raise CallFailed(record_timeout(name, ms or 0))
@@ -176,7 +177,7 @@ class Router:
             if call.address is not None:
                 call.address.expire()
         if reply.status is not CALL_OK:
-            raise CallFailed(failure_reason(reply))
+            raise CallFailed(failure_in(reply))
         return reply.value
 
     def _stop_waiting(self, me: Process, call: PendingCall) -> None:
@@ -288,7 +289,7 @@ class Router:
                     if reply.ok:
                         keys.update(reply.value)
                     elif reply.status is not CallStatus.NO_CONNECTION:
-                        raise CallFailed(failure_reason(reply))
+                        raise CallFailed(failure_in(reply))
             if agreement.round == settled_round:
                 break
         return keys
@@ -329,7 +330,7 @@ class Router:
 
     def _time_out(self, call: PendingCall, name: HandlerName, ms: int) -> None:
         if call.number in self._calls:
-            text = record_timeout(name, ms)
+            text = record_timeout(name, ms).text
             self.finish(call, CallReply(call.number, CallStatus.TIMEOUT, None, text))
 
     def open_address(self, number: int) -> Process | None:
@@ -375,4 +376,5 @@ def checked_shard(key: Key) -> int:
     try:
         return shard_of(key)
     except ValueError as error:
-        raise CallFailed(f"{REJECTED}: invalid key of a sharded service: {error}") from None
+        text = f"invalid key of a sharded service: {error}"
+        raise CallFailed(Failure(Cause.REFUSED, text)) from None

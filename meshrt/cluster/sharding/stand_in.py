@@ -11,11 +11,16 @@ from typing import Any
 from meshrt.cluster.sharding.protocol.entries import Operation
 from meshrt.process.behaviours.service import Handler
 from meshrt.process.core.process import Process
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 class Rejection(Exception):
-    """Fails the current call without a crash. The argument is a reason as in `call_failure`."""
+    """Fails the current call without a crash."""
+
+    def __init__(self, cause: Cause, text: str) -> None:
+        super().__init__(text)
+        self.failure = Failure(cause, text)
 
 
 class StandIn(Handler):

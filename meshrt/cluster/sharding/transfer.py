@@ -28,6 +28,7 @@ from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.cluster.wire import messages as wire
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.observe.runtime_metrics import SHARDED_MOVES
+from meshrt.values.failure import Cause, Failure
 lazy from meshrt.cluster.node.driver import Node
 lazy from meshrt.cluster.wire.connection import Connection
 
@@ -191,7 +192,7 @@ class SlotSender:
                 if len(data) > wire.MAX_MESSAGE - _ENVELOPE:
                     raise Unsendable(f"{len(data)} bytes")
             except Unsendable as error:
-                host.refuse(entries.pop(), f"refused: {error}")
+                host.refuse(entries.pop(), Failure(Cause.REFUSED, str(error)))
                 continue
             if batch and (size + len(data) > _WINDOW or len(batch) == MAX_ARRAY):
                 yield batch

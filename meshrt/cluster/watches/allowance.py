@@ -21,11 +21,11 @@ from meshrt.cluster.watches.polls import MAX_VALUE
 from meshrt.cluster.watches.projections import SWEEP_INTERVAL
 from meshrt.cluster.watches.rosters import MAX_ROSTER, encode_presence
 from meshrt.cluster.wire.statuses import OVERLOADED
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.timers import Timer
-from meshrt.values.panic import CallPanic
 
 MAX_VALUES: Final = 256 << 20
 """The bytes that the distinct values of one token name may take once they are decoded."""
@@ -125,7 +125,7 @@ class Allowance:
 
     def _fetch_size(self, me: Process, watch: Watch) -> Generator[Any, Any]:
         data = b""
-        with suppress(CallPanic):
+        with suppress(CallFailed):
             data = yield from watch.fetch(me, None)
         with suppress(RequestFailed):
             self.measure(watch, data)

@@ -15,10 +15,11 @@ from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.terms.digest import content_digest
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.cluster.watches.polls import Panicked, Poll, Reply, Unreadable, Whole
-from meshrt.process.behaviours.call_failure import PANICKED, CallFailed, Refusal, with_crash_site
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, WATCH_PREFIX
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_passthrough
 lazy from meshrt.cluster.clients.client.pids import ask
 
@@ -98,7 +99,7 @@ class Definition(ABC):
     def send(
         self, me: Process, key: Key, poll: Poll, timeout: float | None, token: str
     ) -> Generator[Any, Any, Reply]:
-        """Send a poll to the node of `key`, and return the reply. Raises `CallPanic`.
+        """Send a poll to the node of `key`, and return the reply. Raises `CallFailed`.
 
         `timeout` is in milliseconds, or None for the default of a call. A poll with an infinite
         timeout does not keep the program alive while it is parked. `token` is the name of the token
@@ -168,18 +169,18 @@ class Watch:
         poll = Poll(self.encoded_arguments)
         reply = yield from self.definition.send(me, self.key, poll, timeout, self.token)
         if isinstance(reply, Panicked):
-            raise CallFailed(with_crash_site(f"{PANICKED}: {reply.text}", reply.crash_site))
+            raise CallFailed(Failure.decode(Cause.PANICKED, reply.text, reply.crash_site))
         if isinstance(reply, Unreadable):
-            raise CallFailed(Refusal(f"refused: {reply.text}"))
+            raise CallFailed(Failure(Cause.INCOMPATIBLE, reply.text))
         assert isinstance(reply, Whole)
         return reply.data
 
     @preemptible_passthrough
     def get(self, me: Process, timeout: float | None = None) -> Generator[Any, Any, Any]:
-        """Return the current value. `timeout` is in milliseconds. Raises `CallPanic`."""
+        """Return the current value. `timeout` is in milliseconds. Raises `CallFailed`."""
         data = yield from self.fetch(me, timeout)
         try:
             return decode_term(data)
         except UnreadableState as error:
             text = f"cannot read the value of {self.definition.title}: {error}"
-            raise CallFailed(Refusal(f"refused: {text}")) from None
+            raise CallFailed(Failure(Cause.REFUSED, text)) from None

@@ -26,13 +26,14 @@ from meshrt.cluster.watches.polls import (
     Whole,
 )
 from meshrt.cluster.wire.peer_log import Reporter
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL, PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_unowned
 from meshrt.values.changes import Change, InapplicableChange, apply, diff
-from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The delays after failed polls, in milliseconds: the first, the first that is logged, and the last.
@@ -194,7 +195,7 @@ class Feed:
         token = watch.token if is_own else ""
         try:
             reply = yield from watch.definition.send(me, watch.key, poll, inf, token)
-        except CallPanic as failure:
+        except CallFailed as failure:
             return failure.message
         finally:
             if self._poller is me:

@@ -17,13 +17,13 @@ from meshrt.cluster.watches.definition import DEFINITIONS, MAX_ARGUMENTS, Watch
 from meshrt.cluster.watches.rosters import MAX_PRESENCE
 from meshrt.cluster.watches.streams import Event, Sender
 from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
-from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED, REFUSED
-from meshrt.process.behaviours.call_failure import REJECTED, CallFailed
+from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, REFUSED
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line
-from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.cluster.wire.connection import Connection
 
@@ -50,12 +50,7 @@ def _fetch(me: Process, watch: Watch, timeout: int | None) -> Steps:
     try:
         return (yield from watch.fetch(me, timeout))
     except CallFailed as failure:
-        raise failure_for(failure.reason) from None
-    except CallPanic as failure:
-        # An entity has failed. To a client, a refusal would mean that it has not sent the request.
-        if failure.status is None or failure.status in (PANICKED, REFUSED):
-            raise
-        raise RequestFailed(failure.status, failure.message) from None
+        raise failure_for(failure.failure) from None
 
 
 @operation("watch.subscribe", for_tokens=True)
@@ -151,6 +146,6 @@ def _requested_watch(
         definition.prepare(key)
     except Panic as failure:
         text = failure.text if isinstance(failure, CallFailed) else failure.message
-        raise RequestFailed(PANICKED, f"{REJECTED}: {text}") from None
+        raise RequestFailed(REFUSED, text) from None
     claims = connection.peer.claims
     return Watch(definition, key, arguments, values, "" if claims is None else claims.name)

@@ -20,13 +20,14 @@ from meshrt.cluster.watches.definition import Watch
 from meshrt.cluster.watches.feeds import Update, Watcher, WatchFailed
 from meshrt.cluster.watches.polls import MAX_VALUE
 from meshrt.cluster.wire.peer_log import printable
-from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import error
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system import log
 from meshrt.values.changes import InapplicableChange, apply, diff
 from meshrt.values.collections.list import List
+from meshrt.values.failure import Cause, Failure
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -76,8 +77,7 @@ class Sender:
                 self._add((yield from watcher.take(me)))
                 self._flush()
         except WatchFailed as failure:
-            reason = with_crash_site(f"exit: {failure.message}", failure.crash_site)
-            raise CallFailed(reason) from None
+            raise CallFailed(Failure(Cause.PANICKED, failure.message, failure.crash_site)) from None
         finally:
             self._process = self._latest = None
 

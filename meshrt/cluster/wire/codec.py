@@ -231,9 +231,10 @@ def _instance(cls: type) -> Check:
 
 
 def _call_status(value: Any) -> CallStatus:
-    if value.__class__ is not int or value not in _CALL_STATUSES:
+    if value.__class__ is not int or value < 0:
         raise ProtocolError("status expected")
-    return _CALL_STATUSES[value]
+    # A later release may have further statuses.
+    return _CALL_STATUSES.get(value, CallStatus.FAILED)
 
 
 def _any(value: Any) -> Any:

@@ -475,9 +475,6 @@ class CallStatus(Enum):
     INTERRUPTED = 5
     """The function has begun, and its node has stopped before the function returned."""
 
-    BLOCKED = 6
-    """The call has not run, because the receiver's build cannot read the state of its key."""
-
     # Only the caller's own node reports the negative statuses. They are invalid on the wire.
 
     TIMEOUT = -1
@@ -489,12 +486,7 @@ class CallStatus(Enum):
     @property
     def is_refusal(self) -> bool:
         """Whether the receiver has refused the call before running it."""
-        return self in (
-            CallStatus.INCOMPATIBLE,
-            CallStatus.BAD_ARGUMENT,
-            CallStatus.STOPPING,
-            CallStatus.BLOCKED,
-        )
+        return self in (CallStatus.INCOMPATIBLE, CallStatus.BAD_ARGUMENT, CallStatus.STOPPING)
 
     @property
     def is_loss(self) -> bool:
@@ -510,7 +502,8 @@ CALL_OK: Final = CallStatus.OK
 class CallReply(Message):
     """The reply to a call: the returned `value` if `status` is `OK`, or else the error `text`.
 
-    If a panic caused the error, `value` is a string with its position and node.
+    For a function that has panicked, `value` is a string with the position and node. For a service,
+    it is the rest of the `Failure` (see `meshrt.cluster.remote.failures`).
     """
 
     request: U64

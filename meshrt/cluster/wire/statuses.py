@@ -1,33 +1,29 @@
-"""The statuses of replies to entity requests and to clients. The numbers are used on the wire."""
+"""The statuses of replies to entity requests and to clients. The numbers are used on the wire.
+
+The status of a failure is the number of its `Cause`, as a plain integer that can be serialized.
+"""
 
 from typing import Final
 
-from meshrt.values.call_error import Refused
-from meshrt.values.panic import CallPanic
+from meshrt.values.failure import Cause, Failure
 
 OK: Final = 0
 
 REDIRECTED: Final = 1
 """The request has had no effect, and its sender should try another node."""
 
-PANICKED: Final = 2
-REFUSED: Final = 3
-OVERLOADED: Final = 4
+PANICKED: Final = Cause.PANICKED.value
+REFUSED: Final = Cause.REFUSED.value
+OVERLOADED: Final = Cause.OVERLOADED.value
+UNAVAILABLE: Final = Cause.UNAVAILABLE.value
+INCOMPATIBLE: Final = Cause.INCOMPATIBLE.value
+UNAUTHENTICATED: Final = Cause.UNAUTHENTICATED.value
+FORBIDDEN: Final = Cause.FORBIDDEN.value
+NO_CONNECTION: Final = Cause.NO_CONNECTION.value
+NO_REPLY: Final = Cause.NO_REPLY.value
 
-UNAVAILABLE: Final = 5
-"""The request has not reached its target in time, and has had no effect."""
-
-UNKNOWN: Final = 6
-"""The request may have taken effect."""
-
-INCOMPATIBLE: Final = 7
-"""The request was refused because the builds of its sender and its receiver differ."""
-
-UNAUTHENTICATED: Final = 8
-"""The request was not sent, because the nodes reject the client's cookie or certificate."""
-
-FORBIDDEN: Final = 9
-"""The request was refused, because the client's token does not permit it."""
+UNKNOWN: Final = Cause.TIMEOUT.value
+"""The sender has stopped waiting for a request that may have taken effect."""
 
 TIMED_OUT: Final = "it timed out"
 """The start of the text of a failure that has no other cause than the request's timeout."""
@@ -43,14 +39,9 @@ REUSED_REQUEST_ID: Final = "the id was used with another handler or other argume
 REUSED_RUN_ID: Final = "was started with other arguments"
 
 
-def is_refused(failure: CallPanic) -> bool:
-    """Return whether a call of an entity or a service was refused, so that it has not run."""
-    return isinstance(failure.error, Refused)
-
-
-def is_reused_id(failure: CallPanic) -> bool:
+def is_reused_id(failure: Failure) -> bool:
     """Return whether a call was refused because its id, or that of its run, had other arguments."""
-    return is_refused(failure) and failure.message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID))
+    return failure.is_refusal and failure.text.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID))
 
 
 def with_timeout(status: int, text: str, seconds: float) -> str:

@@ -17,7 +17,7 @@ from meshrt.durable.continuity.runs import Runs, await_main
 from meshrt.durable.entities.interface.runtime import (
     CALL_TIMEOUT,
     MAX_NAME,
-    EntityCallFailed,
+    CallFailed,
     current_driver,
 )
 from meshrt.process.cluster_functions import DECLARED
@@ -208,13 +208,13 @@ def _request(send: Callable[[Records], Later]) -> Later:
         return _NO_NODE
     try:
         reply = yield from send(node.records)
-    except EntityCallFailed as failure:
+    except CallFailed as failure:
         return Err(_text(failure))
     return reply if reply.node else _NO_NODE
 
 
-def _text(failure: EntityCallFailed) -> str:
-    return failure.text if failure.is_permanent else "timeout"
+def _text(failure: CallFailed) -> str:
+    return "timeout" if failure.is_transient else failure.text
 
 
 def _record_result(key: str, reply: Any, is_current: Callable[[Record], bool]) -> Any:
@@ -258,7 +258,7 @@ async def _records_as_json(key: str, limit: int) -> str:
     def query(me: Process) -> Later:
         try:
             outcome[0] = yield from (_show(me, key) if key else _list(me, max(limit, 0)))
-        except EntityCallFailed as failure:
+        except CallFailed as failure:
             outcome[0] = _text(failure)
 
     process = spawn(query)

@@ -16,9 +16,10 @@ from meshrt.durable.continuity import record as rules
 from meshrt.durable.continuity.event_log import log_event
 from meshrt.durable.continuity.record import LOST, NO_CONNECTION, RUNNING, Record
 from meshrt.durable.entities.interface.runtime import (
-    EntityCallFailed,
+    CallFailed,
     EntityType,
     current_driver,
+    entity_failure,
     is_registered,
 )
 from meshrt.durable.entities.interface.turns import current_turn, defer_effect
@@ -97,7 +98,7 @@ class Records:
     def call(
         self, me: Process, seconds: float, handler: str, key: str, *arguments: Any
     ) -> Generator[Any, Any, Reply]:
-        """Call a handler of the record `key`, and retry for `seconds`. Raises `EntityCallFailed`.
+        """Call a handler of the record `key`, and retry for `seconds`. Raises `CallFailed`.
 
         A call without a timeout also outlasts failures that need an operator, such as a full
         disk. It returns no record if the node stops first.
@@ -109,8 +110,8 @@ class Records:
                 reply = yield from self._clients[handler](me, key, *arguments, timeout=timeout)
                 outcome, state, node, *_ = reply
                 return Reply(outcome, _record(state), node)
-            except EntityCallFailed as failure:
-                is_final = failure.is_permanent and seconds < inf
+            except CallFailed as failure:
+                is_final = not failure.is_transient and seconds < inf
                 if is_final or monotonic() + _PAUSE / 1000 >= deadline:
                     raise
             yield from me.sleep(_PAUSE)
@@ -127,7 +128,7 @@ class Records:
                 return reply
             # The owner's view is older than this node's admission.
             if (seconds := deadline - monotonic() - _PAUSE / 1000) <= 0:
-                raise EntityCallFailed("Continuity.submit", UNAVAILABLE, "it timed out")
+                raise entity_failure("Continuity.submit", UNAVAILABLE, "it timed out")
             yield from me.sleep(_PAUSE)
 
 

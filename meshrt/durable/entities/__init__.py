@@ -7,7 +7,7 @@
     definition     entity types, and the client functions that generated code calls
     gateway        the calls that a node makes for its clients
     client_check   the check of a client's call against the members' builds
-    errors         the conversion of failed calls to `CallError`
+    errors         the panic of a failed call
     runtime        starts and stops the program's driver
     driver         runs the rules on Trio and the scheduler
     lease_driver   runs the bodies of leases

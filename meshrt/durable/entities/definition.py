@@ -8,7 +8,7 @@
     yield from Account_credit(me, "ann", 100, id="payment-17")
 
 Handlers have the same form as those of a service, but must not modify the state or the arguments in
-place. A failed call raises `EntityCallFailed`.
+place. A failed call raises `CallFailed`.
 """
 
 import time
@@ -19,8 +19,8 @@ from meshrt.cluster.clients.client.current import Client, current_client, exchan
 from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, serialize, unknown_fields_of
 from meshrt.cluster.watches.definition import Watch
-from meshrt.cluster.wire.statuses import with_timeout
-from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.cluster.wire.statuses import NO_REPLY, with_timeout
+from meshrt.durable.entities.errors import entity_failure
 from meshrt.durable.entities.gateway import stored_keys
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.caller import Call
@@ -287,7 +287,7 @@ class EntityType(Behaviour):
         if call.status != protocol.OK:
             is_overdue = time.monotonic() >= call.deadline
             text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
-            raise self._call_error(handler, call.status, text)
+            raise self._call_error(handler, call.status, text, call.crash_site)
         return call.value if call.data is None else self._decode_reply(handler, call.data)
 
     def _forward(
@@ -304,10 +304,10 @@ class EntityType(Behaviour):
             return decode_term(data)
         except UnreadableState as error:
             text = f"this build cannot read the reply: {error}"
-            raise self._call_error(handler, protocol.UNKNOWN, text) from None
+            raise self._call_error(handler, NO_REPLY, text) from None
 
-    def _call_error(self, handler: str, status: int, text: str) -> Panic:
-        return EntityCallFailed(handler_title(self.name, handler), status, text)
+    def _call_error(self, handler: str, status: int, text: str, site: str = "") -> Panic:
+        return entity_failure(handler_title(self.name, handler), status, text, site)
 
     def keys(
         self, me: Process, after: Any, limit: int, *, timeout: int = CALL_TIMEOUT

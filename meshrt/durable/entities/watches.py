@@ -18,12 +18,13 @@ from meshrt.cluster.watches.polls import (
     decode_reply,
     encode_reply,
 )
-from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.durable.entities.errors import entity_failure
 from meshrt.durable.entities.rules.activation import KEY_CLASSES
 from meshrt.durable.entities.rules.protocol import PANICKED, REFUSED
 from meshrt.durable.entities.rules.turn import RUNNING, Handler, Parked, encode_name
 from meshrt.durable.entities.runtime import TYPES, current_driver, running_driver
 from meshrt.durable.store.interface import Address, encode_key
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.values import INT_MAX
 from meshrt.values.panic import Panic
@@ -59,7 +60,7 @@ class EntityWatch(Definition):
             try:
                 encode_name(key, "key")
             except Panic as failure:
-                raise EntityCallFailed(self.title, REFUSED, failure.message) from None
+                raise entity_failure(self.title, REFUSED, failure.message) from None
         current_driver()
 
     def send(
@@ -67,8 +68,8 @@ class EntityWatch(Definition):
     ) -> Generator[Any, Any, Reply]:
         try:
             return decode_reply((yield from self.call(me, key, tuple(poll), timeout)))
-        except EntityCallFailed as failure:
-            if failure.status != PANICKED or failure.crash_site:
+        except CallFailed as failure:
+            if failure.cause != PANICKED or failure.crash_site:
                 raise
             # A panic of `init` has a crash site, so the body has exceeded the timeout of a turn.
             return Panicked(failure.text, "")

@@ -16,10 +16,11 @@ from meshrt.cluster.wire.statuses import with_timeout
 from meshrt.durable.entities.interface.runtime import (
     CALL_TIMEOUT,
     Call,
+    CallFailed,
     CallFields,
     ClientOrigin,
     Driver,
-    EntityCallFailed,
+    entity_failure,
 )
 from meshrt.durable.entities.interface.turns import Turn
 from meshrt.durable.schema.source_names import handler_title
@@ -113,7 +114,7 @@ def send[T](
     id: bytes | None = None,
     origin: ClientOrigin | None = None,
 ) -> Generator[Any, Any, T]:
-    """Send one request, also for a client, and return the reply. Raises `EntityCallFailed`."""
+    """Send one request, also for a client, and return the reply. Raises `CallFailed`."""
     term = request.to_term()
     call = Call(_fields(address, request.TAG, term, id), (term,), monotonic() + seconds, me)
     if origin is not None:
@@ -127,17 +128,17 @@ def send[T](
         assert call.status is not None
         is_overdue = call.default_timeout and monotonic() >= call.deadline
         text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
-        raise call_failure(address.type, request.TAG, call.status, text)
+        raise call_failure(address.type, request.TAG, call.status, text, call.crash_site)
     return request.decode_reply(call.value if call.data is None else decode_term(call.data))
 
 
-def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
+def call_failure(type: str, handler: str, status: int, text: str, site: str = "") -> CallFailed:
     """Return the panic for a failed request to an entity or a run."""
     if type == SCHEDULES:
-        return EntityCallFailed(f"Workflow.{handler}", status, text)
+        return entity_failure(f"Workflow.{handler}", status, text, site)
     if type.startswith(TYPE_PREFIX):
-        return EntityCallFailed(f"Workflow.{handler} of {source_name(type)}", status, text)
-    return EntityCallFailed(handler_title(type, handler), status, text)
+        return entity_failure(f"Workflow.{handler} of {source_name(type)}", status, text, site)
+    return entity_failure(handler_title(type, handler), status, text, site)
 
 
 def persistently[T](
@@ -151,7 +152,7 @@ def persistently[T](
     while not driver.is_stopped:
         try:
             return (yield from operation())
-        except EntityCallFailed, StoreError:
+        except CallFailed, StoreError:
             if not driver.is_stopped:
                 yield from me.sleep(pause)
         pause = min(2 * pause, _MAX_PAUSE)
@@ -191,7 +192,7 @@ def to_existing[T](
     """Make a request, and repeat it if the run is not found because its start is on its way.
 
     An entity's handler can return a run whose start is still a stored cast. Raises
-    `EntityCallFailed`, and waits for such a start for at most `seconds`.
+    `CallFailed`, and waits for such a start for at most `seconds`.
     """
     deadline = monotonic() + seconds
     pause = _FIRST_PAUSE
@@ -199,7 +200,7 @@ def to_existing[T](
     while True:
         try:
             return (yield from send())
-        except EntityCallFailed as failure:
+        except CallFailed as failure:
             if not (may_exist and is_not_found(failure)):
                 raise
         # If there is no such cast, it may have been handled since the request.
@@ -220,33 +221,33 @@ async def _has_cast(address: Address, handler: str, store: SqlStore) -> bool:
     return any(message.handler == handler for message in casts.messages)
 
 
-def is_not_found(failure: EntityCallFailed) -> bool:
+def is_not_found(failure: CallFailed) -> bool:
     """Return whether a request was refused because the run does not exist."""
-    return failure.status == statuses.REFUSED and failure.text == NOT_FOUND
+    return failure.cause == statuses.REFUSED and failure.text == NOT_FOUND
 
 
-def is_transient(failure: EntityCallFailed, driver: Driver) -> bool:
+def is_transient(failure: CallFailed, driver: Driver) -> bool:
     """Return whether a request has failed for a reason other than its contents."""
-    if failure.status == statuses.REFUSED:
+    if failure.cause == statuses.REFUSED:
         return bool(driver.store_error or driver.store_conflict)
-    return failure.status != statuses.PANICKED
+    return failure.cause != statuses.PANICKED
 
 
 def read_record[T](
     me: Process, driver: Driver, address: Address, request: Request[T], seconds: float = TIMEOUT
 ) -> Generator[Any, Any, T | None]:
-    """Return the reply to a read of a record, or None without a run. Raises `EntityCallFailed`."""
+    """Return the reply to a read of a record, or None without a run. Raises `CallFailed`."""
     read = partial(send, me, driver, address, request, seconds)
     try:
         return (yield from to_existing(me, driver, address, read, seconds))
-    except EntityCallFailed as failure:
+    except CallFailed as failure:
         if is_not_found(failure):
             return None
         raise
 
 
 def is_resuming(me: Process, driver: Driver, address: Address) -> Generator[Any, Any, bool]:
-    """Return whether a run that was seen blocked has been resumed. Raises `EntityCallFailed`.
+    """Return whether a run that was seen blocked has been resumed. Raises `CallFailed`.
 
     A command or a handler only stores the resumption, so a read can overtake it.
     """
@@ -261,7 +262,7 @@ def is_resuming(me: Process, driver: Driver, address: Address) -> Generator[Any,
 def read_awaited(
     me: Process, driver: Driver, address: Address
 ) -> Generator[Any, Any, Record | None]:
-    """Read a run for a body that awaits it. Raises `EntityCallFailed` and `Stopped`.
+    """Read a run for a body that awaits it. Raises `CallFailed` and `Stopped`.
 
     A blocked run counts as queued once its resumption is stored, because the stored casts of
     different runs are handled in any order.
@@ -281,7 +282,7 @@ def await_record(
 ) -> Generator[Any, Any, Record | None]:
     """Return a run as soon as it is settled, or None if it does not exist.
 
-    Raises `TimeoutError` after `ms` milliseconds, and `EntityCallFailed` if a request is refused.
+    Raises `TimeoutError` after `ms` milliseconds, and `CallFailed` if a request is refused.
     """
     deadline = monotonic() + ms / 1000
     request = ReadResult() if ms / 1000 < ROUND_TRIP else AwaitResult()
@@ -296,8 +297,8 @@ def await_record(
                 yield from me.sleep(10 * _FIRST_PAUSE)
             elif record is None or record.state in SETTLED:
                 return record
-        except EntityCallFailed as failure:
-            if failure.is_permanent:
+        except CallFailed as failure:
+            if not failure.is_transient:
                 raise
             left = deadline - monotonic()
             yield from me.sleep(int(min(max(left * 1000, 0), 10 * _FIRST_PAUSE)))

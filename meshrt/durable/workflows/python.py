@@ -16,7 +16,7 @@ from itertools import chain
 from typing import Any, Final, Never, NoReturn, Self, cast
 
 from meshrt.cluster.wire.statuses import cause_of_timeout
-from meshrt.durable.entities.interface.runtime import EntityCallFailed
+from meshrt.durable.entities.interface.runtime import CallFailed
 from meshrt.durable.workflows.client import is_not_found
 from meshrt.durable.workflows.engine.outcomes import TIMED_OUT
 from meshrt.durable.workflows.operations import api, listing, streams
@@ -394,11 +394,11 @@ class _Pages[S]:
         return runs
 
 
-def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
+def _raise_timeout(failure: CallFailed) -> NoReturn:
     raise RunTimeout(failure.text)
 
 
-def _raise_no_result(ms: int, failure: EntityCallFailed) -> NoReturn:
+def _raise_no_result(ms: int, failure: CallFailed) -> NoReturn:
     raise _no_result(cause_of_timeout(failure.text), ms)
 
 
@@ -425,7 +425,7 @@ def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> 
     """Change a run. Raises `RunNotFound`, where Mesh code would panic."""
     try:
         return (yield from request(me, *arguments))
-    except EntityCallFailed as failure:
+    except CallFailed as failure:
         if is_not_found(failure):
             raise RunNotFound(failure.text) from None
         raise

@@ -2,7 +2,7 @@
 
 service          calls, casts and call timeouts
 ask              requests to any process, with a reply address
-call_failure     the classification of failed calls, and recovery from them
+call_failure     the panic of failed calls, and recovery from them
 service_init     services that create their initial state in their own process
 service_receive  services that also receive ordinary messages
 supervisor       the supervisor process

@@ -16,7 +16,6 @@ from math import inf
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.flow_control import CountedMessages, Window
 from meshrt.process.behaviours.service import Request, Server
 from meshrt.process.behaviours.unread_events import UnreadEvents
@@ -25,6 +24,7 @@ from meshrt.process.core.process import OBSERVERS, Process, current
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import SystemMessage
 from meshrt.system import log
+from meshrt.values.failure import MAILBOX_FULL
 
 # The minimum time between two warnings about one mailbox, in seconds.
 _LOG_INTERVAL: Final = 1.0
@@ -136,7 +136,7 @@ class BoundedMailbox(CustomMailbox):
             assert isinstance(process.role, Server)
             process.role.forget(message)
             # A local caller starts to wait only after it has sent the request.
-            scheduler.post(lambda: message.fail(OVERLOADED))
+            scheduler.post(lambda: message.fail(MAILBOX_FULL))
             return
         self.dropped += 1
         now = monotonic()

@@ -11,16 +11,13 @@ from collections.abc import Iterable
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
-from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.values.failure import Cause, Failure
 
 MAX_BACKLOG_BYTES: Final = 96 << 20
 """The backlog from which a node refuses all requests of a token."""
-
-NO_ROOM: Final = f"{OVERLOADED}: the token"
-"""The start of the reason for a refusal, after which the gateway repeats the request."""
 
 # The bytes of a request in a mailbox or in a timer, without its values.
 _QUEUED_SIZE: Final = 2 << 10
@@ -83,7 +80,7 @@ class ChargedArguments(tuple[Any, ...]):
     labelled: tuple[Any, ...]
 
 
-def token_refusal(token: str, *, must_wait: bool) -> str | None:
+def token_refusal(token: str, *, must_wait: bool) -> Failure | None:
     """Return the reason why this node has no room for a request of `token`, or None.
 
     Requests that must wait may fill only half of the backlog, so that a service that hangs does not
@@ -92,7 +89,8 @@ def token_refusal(token: str, *, must_wait: bool) -> str | None:
     size = _backlogs[token].size
     if size < (MAX_BACKLOG_BYTES // 2 if must_wait else MAX_BACKLOG_BYTES):
         return None
-    return f"{NO_ROOM} `{token}` has {size >> 20} MiB of unhandled messages on a node"
+    text = f"the token `{token}` has {size >> 20} MiB of unhandled messages on a node"
+    return Failure(Cause.NO_ROOM, text)
 
 
 # For each member of a group, the charges of the publications that may be in its mailbox.

@@ -14,6 +14,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process, current
 from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.run_state import RunLocal
+from meshrt.values.failure import NO_PROCESS, Failure
 from meshrt.values.panic import Panic
 
 
@@ -82,7 +83,7 @@ class KeyRouter(Protocol):
         arguments: tuple[Any, ...],
         ms: int | None,
         /,
-    ) -> Generator[Any, Any, tuple[Any, str | None]]: ...
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]: ...
 
 
 KEY_ROUTER: Final[RunLocal[KeyRouter]] = RunLocal()
@@ -188,10 +189,10 @@ class KeyPid(Pid):
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         assert isinstance(me, Process)
         if KEY_ROUTER.value is None:
-            return None, NOPROC.text
+            return None, NO_PROCESS
         return (yield from KEY_ROUTER.value.call(me, self, handler, arguments, ms))
 
 

@@ -19,6 +19,7 @@ from meshrt.process.core.process import ADDRESSES, NAMES, OBSERVERS, Process
 from meshrt.process.core.reason import NORMAL, SHUTDOWN, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import reserve_number
+from meshrt.values.failure import NO_PROCESS, Cause, Failure
 
 _initialize: Final = Process.__init__
 
@@ -98,6 +99,8 @@ class ReplyAddress(Process):
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         yield from ()
-        return None, "noproc: the process is not a service" if self.alive else "noproc"
+        if not self.alive:
+            return None, NO_PROCESS
+        return None, Failure(Cause.NO_SERVICE, "the process is not a service")

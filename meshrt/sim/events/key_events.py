@@ -19,6 +19,7 @@ from meshrt.sim.results import TEST
 lazy from meshrt.cluster.sharding.protocol import entries as ops
 lazy from meshrt.cluster.sharding.protocol.region import Loss
 lazy from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot, Stopped
+lazy from meshrt.values.failure import Failure
 
 # The `Instances` of each incarnation.
 _hosts: Final[dict[Incarnation, list[Any]]] = {}
@@ -110,7 +111,7 @@ def _install(_module: object) -> None:
                 if isinstance(operation, ops.Invoke):
                     title = SERVICES[service].title(key)
                     text = call_text(title, name[1], operation.arguments)
-                    record("failure", f"{text} failed: {failure.text}", subject=title)
+                    record("failure", f"{text} failed: {failure.failure}", subject=title)
                 raise
 
         def cast(self, service: str, key: Any, shard: int, operation: ops.Operation) -> None:
@@ -199,12 +200,12 @@ def _install(_module: object) -> None:
                     text = f"{title} still owes the reply to `{handler_name}`"
                     sim.record(machine, "key", text, subject=title)
 
-        def refuse(self, entry: ops.Entry, reason: str) -> None:
+        def refuse(self, entry: ops.Entry, failure: Failure) -> None:
             # The caller records the failure of a call.
             if entry.request is None and not entry.operation.is_control:
-                text = f"{self._describe(entry.operation)} is lost: {CallFailed(reason).text}"
+                text = f"{self._describe(entry.operation)} is lost: {failure}"
                 sim.record(sim.running.name, "lost", text)
-            super().refuse(entry, reason)
+            super().refuse(entry, failure)
 
         def _describe(self, operation: ops.Operation) -> str:
             match operation:

@@ -90,11 +90,9 @@ class _CallRecorder:
     wrap_inline = staticmethod(fast_paths.watch_inline)
 
     def call_failed(self, request: Request, reason: str) -> None:
-        from meshrt.process.behaviours.call_failure import CallFailed
-
         if title := message_events.KEY_REQUESTS.get(request):
             text = call_text(title, request.handler.name, request.arguments)
-            text += f" failed: {CallFailed(reason).text}"
+            text += f" failed: {reason}"
             sim.record(sim.running.name, "failure", text, subject=title)
         elif request.caller is not None:
             sim.record(sim.running.name, "failure", f"{message_text(request)} failed: {reason}")

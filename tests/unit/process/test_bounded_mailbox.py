@@ -91,12 +91,12 @@ def main(me):
     try:
         yield from {call}(me, pid, 1000)
     except CallFailed as failure:
-        log.append((failure.kind, pid.role.pending))
+        log.append((failure.error.mesh_name, pid.role.pending))
     end_sleep(pid)
     yield from settle(me)
     log.append((yield from {call}(me, pid, 0)))
 """)
-    assert ran.log == [("overloaded", []), 11]
+    assert ran.log == [("Overloaded", []), 11]
 
 
 @pytest.mark.parametrize("early", [True, False])

@@ -340,6 +340,40 @@ def main(me):
     assert ran.log == [f"service call failed: {text}", 3, 0, 0]
 
 
+@pytest.mark.parametrize(
+    ("first", "interruption", "errors"),
+    [
+        ("fail, pid, 'empty'", "pass", ["Crashed(empty)", "NoProcess"]),
+        ("slow, pid, 600_000", "pid.interrupt(KILLED)", ["Crashed(killed)", "NoProcess"]),
+        ("slow, pid, 600_000", "pid.interrupt(NORMAL)", ["Crashed(normal)", "NoProcess"]),
+    ],
+)
+def test_exit_crashes_only_the_call_whose_handler_has_begun(
+    till: Program, first: str, interruption: str, errors: list[str]
+) -> None:
+    ran = till(f"""
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.core.reason import KILLED, NORMAL
+
+def attempt(me, call, *arguments):
+    try:
+        yield from call(me, *arguments)
+    except CallFailed as failure:
+        log.append(repr(failure.error))
+
+def main(me):
+    pid = Till.start(7)
+    yield from settle(me)
+    spawn(attempt, {first})
+    yield from settle(me)
+    spawn(attempt, slow, pid, 0)
+    yield from settle(me)
+    {interruption}
+    yield from settle(me)
+""")
+    assert ran.log == errors
+
+
 def test_other_messages_are_dropped(till: Program) -> None:
     ran = till("""
 def main(me):
@@ -364,8 +398,8 @@ from meshrt.process.behaviours.service import accept
 class Client:
     reply = log.append
 
-    def fail(self, text):
-        log.append((me, text))
+    def fail(self, failure):
+        log.append((me, failure.error))
 
 def main(process):
     global me
@@ -376,7 +410,7 @@ def main(process):
     assert accept(pid, ("Main.Till", "fail", ""), ("empty",), client) is None
     here = "does not match the remote signature"
     unknown = "refused: unknown call handler"
-    foreign = "noproc: the process is not an instance of"
+    foreign = "the process is not an instance of"
     for process, name, arguments, asks, why in (
         (pid, ("Main.Till", "unknown", "()"), (), client, f"{unknown} unknown()"),
         (pid, ("Main.Nil", "peek", ""), (), client, f"{foreign} Nil"),
@@ -388,13 +422,13 @@ def main(process):
         (other, ("Main.Till", "peek", ""), (), client, f"{foreign} Till"),
         (other, ("Main.Till", "set", ""), (8,), None, f"{foreign} Till"),
     ):
-        assert accept(process, name, arguments, asks) == why
+        assert str(accept(process, name, arguments, asks)) == why
     while len(log) < 2:
         yield from me.sleep(1)
     log.append(len(other.mailbox))
 """)
     assert ran.log[0] == 8
-    assert [text for _, text in ran.log[1:-1]] == ["exit: empty"]
+    assert [repr(error) for _, error in ran.log[1:-1]] == ["Crashed(empty)"]
     assert ran.log[-1] == 0
 
 
@@ -412,9 +446,9 @@ def main(me):
     assert accept(pid, name, (2,), None) is None
     while not log:
         yield from me.sleep(1)
-    log.append(record_timeout(name, 5))
+    log.append(record_timeout(name, 5).text)
 """)
-    assert ran.log == [2, "timeout: Safe.deposit timed out after 5 ms"]
+    assert ran.log == [2, "Safe.deposit timed out after 5 ms"]
 
 
 def test_a_service_cannot_call_itself(program: Program) -> None:

@@ -20,17 +20,18 @@ from meshrt.cluster.terms.key_pids import decode_key_pid, encode_key_pid
 from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
 from meshrt.cluster.wire import statuses
 from meshrt.cluster.wire.peer_log import printable
-from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
-from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_failure
 from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
-from meshrt.process.core.reason import NOPROC, Reason
+from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.system import log
+from meshrt.values.failure import MAILBOX_FULL, Cause, Failure
 from meshrt.values.panic import NoStorePanic, Panic
 
 Steps = Generator[Any, Any, Any]
@@ -96,8 +97,8 @@ class RoutedPid(Pid):
                 me, client, "service.call", fields, seconds, Delivery.AT_MOST_ONCE
             )
         except CallFailed as failure:
-            if failure.kind == "timeout":
-                raise CallFailed(timeout_reason(handler, ms or 0)) from None
+            if failure.cause is Cause.TIMEOUT:
+                raise CallFailed(timeout_failure(handler, ms or 0)) from None
             raise
         return decode_reply(data)
 
@@ -125,12 +126,13 @@ class RoutedPid(Pid):
                 yield from ask(me, client, "service.cast", fields, seconds, Delivery.AT_MOST_ONCE)
         except CallFailed as failure:
             # A node knows only the time that was left for it.
-            if failure.text == OVERLOADED:
+            if failure.failure == MAILBOX_FULL:
                 text = f"timed out after {ms} ms: the mailbox of {self} is full"
-                raise CallFailed(f"{OVERLOADED}: {text}") from None
-            if failure.kind == "timeout" and failure.status != statuses.UNAVAILABLE:
-                raise CallFailed(f"timeout: a message to {self} timed out after {ms} ms") from None
-            if failure.text != NOPROC.text:
+                raise CallFailed(Failure(Cause.OVERLOADED, text)) from None
+            if failure.cause is Cause.TIMEOUT:
+                text = f"a message to {self} timed out after {ms} ms"
+                raise CallFailed(Failure(Cause.TIMEOUT, text)) from None
+            if failure.cause is not Cause.NO_PROCESS:
                 raise
 
     def _local_name(self, me: Process) -> str:
@@ -146,7 +148,7 @@ class RoutedPid(Pid):
 
     def call(
         self, me: Pid, handler: HandlerName, arguments: tuple[Any, ...], ms: int | None
-    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+    ) -> Generator[Any, Any, tuple[Any, Failure | None]]:
         assert me is None or isinstance(me, Process)
         return (yield from self.request(me, handler, arguments, ms)), None
 
@@ -210,23 +212,9 @@ def ask(
     return outcome.value
 
 
-def failure_of(outcome: Outcome) -> Panic:
+def failure_of(outcome: Outcome) -> CallFailed:
     """Return the panic for a request that has failed."""
-    status, text = outcome.status, str(outcome.value)
-    if status == statuses.REFUSED:
-        return Panic(f"the request was not sent: {text}")
-    if status in (statuses.PANICKED, statuses.INCOMPATIBLE):
-        failure = CallFailed(text)
-    elif status == statuses.FORBIDDEN:
-        failure = CallFailed(f"exit: {text}")
-    elif status == statuses.OVERLOADED:
-        failure = CallFailed(f"overloaded: {text}")
-    else:
-        failure = CallFailed(
-            f"{'timeout' if text.startswith(statuses.TIMED_OUT) else 'noconnection'}: {text}"
-        )
-    failure.status = status
-    return failure
+    return CallFailed(Failure.decode(outcome.status, outcome.value))
 
 
 def send_or_log(subject: str, steps: Callable[[Process], Steps]) -> None:
@@ -236,6 +224,9 @@ def send_or_log(subject: str, steps: Callable[[Process], Steps]) -> None:
         try:
             yield from steps(me)
         except CallFailed as failure:
+            if failure.cause is Cause.REFUSED:
+                # The message itself is invalid, which is a panic on a node too.
+                raise
             text = f"client: {subject} may be lost: {printable(failure.text)}"
             log.write("warning", text, logger="mesh.client")
 
@@ -307,4 +298,4 @@ def decode_reply(data: object) -> Any:
     try:
         return decode(data)
     except ValueError as error:
-        raise CallFailed(f"exit: cannot read the reply: {error}") from None
+        raise CallFailed(Failure(Cause.NO_REPLY, f"cannot read the reply: {error}")) from None

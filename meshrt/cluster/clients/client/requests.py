@@ -23,7 +23,16 @@ from meshrt.cluster.wire.messages import (
     Message,
     TooLarge,
 )
-from meshrt.cluster.wire.statuses import OK, REDIRECTED, REFUSED, TIMED_OUT, UNAVAILABLE, UNKNOWN
+from meshrt.cluster.wire.statuses import (
+    NO_CONNECTION,
+    NO_REPLY,
+    OK,
+    REDIRECTED,
+    REFUSED,
+    TIMED_OUT,
+    UNAVAILABLE,
+    UNKNOWN,
+)
 
 # The seconds for which a request outlasts its timeout once it is sent. The node's reply says
 # whether the request can have taken effect, which the client cannot know.
@@ -44,7 +53,7 @@ class Delivery(Enum):
     """It is sent again, and its entity recognizes the repetition."""
 
     AT_MOST_ONCE = auto()
-    """It fails with `UNKNOWN`, because its receiver would handle a repetition."""
+    """It fails with `NO_CONNECTION`, because its receiver would handle a repetition."""
 
     REPEATABLE = auto()
     """It is sent again, because it has no effect."""
@@ -258,7 +267,8 @@ class OpenRequests:
         self._send = None
         for request in [request for request in self.requests.values() if request.is_in_flight]:
             if request.delivery is Delivery.AT_MOST_ONCE:
-                self.fail(request, UNKNOWN, f"the connection to {node.name} was lost: {reason}")
+                text = f"the connection to {node.name} was lost: {reason}"
+                self._complete(request, Outcome(NO_CONNECTION, text))
                 continue
             request.is_in_flight = False
             if request.delivery is Delivery.EXACTLY_ONCE:
@@ -299,7 +309,7 @@ class OpenRequests:
         self._complete(request, Outcome(UNKNOWN if request.is_in_doubt else status, text))
 
     def _complete(self, request: Request, outcome: Outcome) -> None:
-        self._has_strays |= outcome.status == UNKNOWN
+        self._has_strays |= outcome.status in (UNKNOWN, NO_CONNECTION, NO_REPLY)
         self.close(request)
         self._on_done(request, outcome)
 

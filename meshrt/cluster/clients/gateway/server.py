@@ -38,7 +38,7 @@ from meshrt.cluster.wire.messages import (
     TooLarge,
 )
 from meshrt.cluster.wire.peer_log import PREFIX
-from meshrt.cluster.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
+from meshrt.cluster.wire.statuses import INCOMPATIBLE, NO_REPLY, OK, OVERLOADED, REDIRECTED
 from meshrt.cluster.wire.transport import HIGH_WATER
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import Process
@@ -443,7 +443,7 @@ class ClientServer:
             self._disconnect(client, _STOPPING)
         elif request.request in client.open:
             assert process.exit_reason is not None
-            self._reply(client, request, UNKNOWN, text_to_wire(process.exit_reason.text))
+            self._reply(client, request, NO_REPLY, text_to_wire(process.exit_reason.text))
 
     def _reply(self, client: _Client, request: ClientRequest, status: int, value: Any) -> None:
         number = request.request
@@ -452,7 +452,7 @@ class ClientServer:
             try:
                 self.send(client.connection, ClientReply(number, status, value))
             except TooLarge as error:
-                self.send(client.connection, ClientReply(number, UNKNOWN, f"the reply: {error}"))
+                self.send(client.connection, ClientReply(number, NO_REPLY, f"the reply: {error}"))
             if request.operation in _WINDOWED:
                 client.budget.window.on_reply(len(value), trio.current_time())
                 self._release(client.budget)

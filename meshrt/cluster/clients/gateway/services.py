@@ -26,7 +26,7 @@ from meshrt.cluster.remote.sharding_interface import KEYS_OF, Keys
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.terms.size import count_elements
 from meshrt.cluster.wire.messages import ClientEvent, ClientRequest
-from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
+from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, NO_REPLY
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
 from meshrt.process.behaviours.service import CALL_TIMEOUT, HANDLER_NAMES
@@ -153,15 +153,13 @@ def _is_name(target: bytes) -> bool:
 
 
 def reporting(steps: Steps) -> Steps:
-    """Run `steps`, and pass a failure on to the client in the form of `call_failure`."""
+    """Run `steps`, and pass a failure on to the client."""
     try:
         return (yield from steps)
     except CallFailed as failure:
-        prefix = failure.prefix
-        reason = prefix if failure.text == prefix else f"{prefix}: {failure.text}"
-        raise RequestFailed(failure.status or PANICKED, reason) from None
+        raise RequestFailed(failure.cause.value, failure.text) from None
     except Panic as failure:
-        raise RequestFailed(PANICKED, f"exit: {failure.message}") from None
+        raise RequestFailed(NO_REPLY, failure.message) from None
 
 
 @operation("name.whereis")
@@ -261,5 +259,5 @@ def _encode(value: object) -> bytes:
     try:
         data: bytes = _node().client_terms.pack(value)
     except Exception as error:
-        raise RequestFailed(PANICKED, f"exit: {unsendable_message(error)}") from None
+        raise RequestFailed(NO_REPLY, unsendable_message(error)) from None
     return data

@@ -19,7 +19,7 @@ from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
 from meshrt.cluster.sharding.protocol.entries import Down, Entry, Notification, Publication
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
 from meshrt.cluster.sharding.protocol.slots import Rank, Saved, Slot, Snapshot, Stopped
-from meshrt.values.call_error import NO_HOST
+from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, Cause, Failure
 
 MAX_WAITING: Final = 100_000
 """The number of waiting entries, for one key or for all closed shards, at which calls fail.
@@ -75,14 +75,14 @@ class Host(Protocol):
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         """Perform an entry. `instance` is None if the key is not running."""
 
-    def refusal_to_wait(self, entry: Entry) -> str | None:
+    def refusal_to_wait(self, entry: Entry) -> Failure | None:
         """Return the reason why an entry that expects a reply must not wait in a slot, or None."""
 
     def resume_later(self, key: Key) -> None:
         """Call `Region.resume` soon, unless the instance of `key` has exited by then."""
 
-    def refuse(self, entry: Entry, reason: str) -> None:
-        """Fail a call with `reason`, or report that a cast or a message is dropped."""
+    def refuse(self, entry: Entry, failure: Failure) -> None:
+        """Fail a call, or report that a cast or a message is dropped."""
 
     def on_conflict(self, key: Key, loser: Rank, winner: Rank) -> None:
         """Handle the loss of a copy of `key`, because the key has a better one."""
@@ -181,7 +181,7 @@ class Region:
         if not is_open and not isinstance(entry.operation, Publication):
             self._closed_entries += 1
         if is_refused:
-            self._host.refuse(entry, "overloaded")
+            self._host.refuse(entry, MAILBOX_FULL)
         else:
             self._slot(key).waiting.append(entry)
 
@@ -291,7 +291,7 @@ class Region:
             self._host.on_conflict(key, loser.rank, winner)
         # The winner may already have handled later requests of the same senders.
         for entry in loser.mailbox:
-            self._host.refuse(entry, "noconnection")
+            self._host.refuse(entry, NO_CONNECTION)
 
     # ---------------------------------------------------------------------------------- rounds
 
@@ -378,7 +378,7 @@ class Region:
         self.take_back(key)
         for entry in entries:
             if not isinstance(entry.operation, Notification | Down):
-                self._host.refuse(entry, "noconnection")
+                self._host.refuse(entry, NO_CONNECTION)
 
     def on_announced(self, node: str, keys: Iterable[Key], early_round: int = 0) -> None:
         """Let `keys` wait until `node` has sent their slots. `early_round` is as in `Slot`."""
@@ -427,12 +427,13 @@ class Region:
                 self.resume(key)
 
     @property
-    def no_host(self) -> str:
-        """The reason of a call that fails because no connected node hosts the service."""
-        return NO_HOST + self.table.service.removeprefix("Main.")
+    def no_host(self) -> Failure:
+        """The failure of a call while no connected node hosts the service."""
+        service = self.table.service.removeprefix("Main.")
+        return Failure(Cause.UNAVAILABLE, f"no connected node hosts {service}")
 
-    def fail_waiting(self, reason: str) -> None:
-        """Fail all waiting entries with `reason`."""
+    def fail_waiting(self, failure: Failure) -> None:
+        """Fail all waiting entries."""
         for key, slot in [*self.slots.items()]:
             entries, slot.waiting, slot.backlog = slot.entries(), [], None
             if slot.snapshot is not None:
@@ -440,7 +441,7 @@ class Region:
             elif not self._is_expected(key):
                 del self.slots[key]
             for entry in entries:
-                self._host.refuse(entry, reason)
+                self._host.refuse(entry, failure)
         self.outgoing = {}
 
     def on_lost(self, node: str, has_stopped: bool) -> None:

@@ -11,7 +11,7 @@ from meshrt.durable.entities import gateway, runtime
 from meshrt.durable.entities.admission import BuildRefused
 from meshrt.durable.entities.backlog import Tally
 from meshrt.durable.entities.definition import CALL_TIMEOUT, RECORDED_CALLERS, EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
+from meshrt.durable.entities.errors import entity_failure
 from meshrt.durable.entities.gateway import authorize_stored, origin_of
 from meshrt.durable.entities.rules import failure_log
 from meshrt.durable.entities.rules.caller import Call, ClientOrigin
@@ -20,6 +20,7 @@ from meshrt.durable.entities.rules.turn import encode_name
 from meshrt.durable.entities.runtime import ON_START, is_registered, start_hosting, unregister
 from meshrt.durable.entities.schemas.code_check import BEFORE_SEARCH, CODE_CHECKS
 from meshrt.durable.entities.schemas.tasks import Task
+from meshrt.process.behaviours.call_failure import CallFailed
 lazy from meshrt.cluster.wire.messages import ClientRequest
 lazy from meshrt.durable.entities.query_batches import BatchFunction
 lazy from meshrt.durable.entities.rules.settings import Settings
@@ -34,8 +35,8 @@ __all__ = [  # noqa: RUF022 - grouped by subject
     "EntityType", "is_registered", "start_hosting", "unregister",
     "Driver", "Membership", "current_driver",
     # Calls.
-    "CALL_TIMEOUT", "MAX_NAME", "RECORDED_CALLERS", "Call", "CallFields", "EntityCallFailed",
-    "encode_name",
+    "CALL_TIMEOUT", "MAX_NAME", "RECORDED_CALLERS", "Call", "CallFailed", "CallFields",
+    "encode_name", "entity_failure",
     # Calls for the clients of the cluster.
     "ClientOrigin", "authorize_stored", "checked_driver", "is_too_large", "origin_of",
     # Metrics and logs.

@@ -31,7 +31,6 @@ from meshrt.durable.entities.rules.protocol import (
 from meshrt.durable.entities.rules.window import Route, Windows
 from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
-from meshrt.process.behaviours.call_failure import with_crash_site
 
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""
@@ -80,7 +79,7 @@ class Call:
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
         *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
-        *("holder", "is_nested", "is_watch", "origin"),
+        *("holder", "is_nested", "is_watch", "origin", "crash_site"),
     )
 
     def __init__(
@@ -102,7 +101,7 @@ class Call:
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
         self.is_long_poll = self.is_watch = self.is_nested = self.is_retained = False
-        self.holder = ""
+        self.holder = self.crash_site = ""
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
@@ -300,8 +299,11 @@ class Caller:
         elif REDIRECTED < status <= OVERLOADED or status == INCOMPATIBLE:
             call.route = None
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
-            reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
-            self.fail(call, status, reason)
+            call.crash_site = site.decode(errors="replace")
+            self.fail(call, status, text.decode(errors="replace"))
+        elif status > UNKNOWN:
+            # A later release may have further statuses.
+            self.fail(call, UNKNOWN, (data or b"").decode(errors="replace"))
 
     def restart_default_timeouts(self, now: float) -> None:
         """Restart the timeouts of the calls that were never sent, unless a caller has chosen it."""

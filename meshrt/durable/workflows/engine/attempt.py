@@ -21,7 +21,7 @@ from meshrt.durable.entities.interface.leases import (
     start_until_evicted,
     start_while_member,
 )
-from meshrt.durable.entities.interface.runtime import Call, CallFields, Driver, EntityCallFailed
+from meshrt.durable.entities.interface.runtime import Call, CallFailed, CallFields, Driver
 from meshrt.durable.store.interface import BODY_ID_PREFIX, JournalRange, decode_key, encode_key
 from meshrt.durable.store.queries import run_index
 from meshrt.durable.workflows import client, hosts
@@ -647,12 +647,12 @@ class Attempt:
                     reply = yield from client.to_existing(me, self._driver, address, send)
                 else:
                     reply = yield from send()
-            except EntityCallFailed as failure:
+            except CallFailed as failure:
                 if operation.kind == journal.START and failure.text.endswith(REUSED_CHILD_ID):
                     reuse = failure.text
                     break
                 if not client.is_transient(failure, self._driver):
-                    description = journal.CallFailure(failure.status, _storable(failure.text))
+                    description = journal.CallFailure(failure.cause.value, _storable(failure.text))
                     return self._conclude(operation, journal.FAILED, encode_term(description))
                 yield from self._retry(me, failure.message)
                 continue
@@ -688,7 +688,7 @@ class Attempt:
                 record = yield from client.read_record(
                     me, self._driver, client.address_of(run), ReadStatus()
                 )
-            except EntityCallFailed as failure:
+            except CallFailed as failure:
                 yield from self._retry(me, failure.message)
                 continue
             status = outcomes.status_of(record)
@@ -743,7 +743,7 @@ class Attempt:
                 if record is not None and (yield from self._is_awaited_by(me, record)):
                     # Each would wait for the other, so the ancestor counts as finished.
                     record.state = CANCELLED
-            except EntityCallFailed:
+            except CallFailed:
                 # The next wait subscribes to the run, which replies when it is available.
                 continue
             if record is None or record.has_outcome:
@@ -751,7 +751,7 @@ class Attempt:
                     record = yield from with_result(me, self._driver, address, record)
                     result = outcomes.result_of(run, record)
                 except Panic as failure:
-                    if isinstance(failure, EntityCallFailed) and not failure.is_permanent:
+                    if isinstance(failure, CallFailed) and failure.is_transient:
                         continue
                     raise journal.Mismatch(failure.message) from None
                 is_final = record is None or record.state in FINISHED

@@ -45,7 +45,7 @@ from meshrt.process.observe.value_preview import preview
 from meshrt.system.crash.report import message_of, position_of, report
 from meshrt.system.muting import MUTED
 from meshrt.values import Err
-from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 from meshrt.values.structs.workflows import Run, Signal, Stream
 
@@ -61,7 +61,7 @@ EXECUTIONS: Final[dict[object, Execution]] = per_run({})
 """The executions by process."""
 
 
-class StepFailed(CallPanic):
+class StepFailed(Panic):
     """The panic of a body whose step has used up its retries. `error` is the last reason."""
 
     def __init__(self, entry: Entry, reason: str) -> None:
@@ -375,7 +375,7 @@ class Execution:
         return value
 
     def call_entity(self, me: Process, fields: CallFields) -> Later:
-        """Return the reply to an entity call. Raises `EntityCallFailed`."""
+        """Return the reply to an entity call. Raises `CallFailed`."""
         name = f"{fields.type}.{fields.handler}"
         digest = _digest(fields.data, fields.key)
         return self._request(me, Operation(journal.CALL, name, fields.signature, digest), fields)

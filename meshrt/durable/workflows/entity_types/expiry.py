@@ -14,7 +14,7 @@ from math import inf
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.durable.entities.interface.runtime import Driver, EntityCallFailed, current_driver
+from meshrt.durable.entities.interface.runtime import CallFailed, Driver, current_driver
 from meshrt.durable.store.interface import StoreError, decode_key
 from meshrt.durable.store.queries import run_expiry
 from meshrt.durable.workflows import client
@@ -118,7 +118,7 @@ class Expiry:
 
     def _check(self, me: Process, run: run_expiry.FinishedRun) -> Generator[Any, Any]:
         # A run that fails stays in the index, and `meshc store verify` reports a damaged one.
-        with suppress(EntityCallFailed, ValueError):
+        with suppress(CallFailed, ValueError):
             address = Address(run.type, str(decode_key(run.key)))
             yield from client.send(me, self.driver, address, CheckExpiry())
 

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from meshrt.durable.entities.interface.runtime import (
     ON_START,
-    EntityCallFailed,
+    CallFailed,
     EntityType,
     current_driver,
     is_registered,
@@ -182,7 +182,7 @@ class _ClockWatch:
             while keys := (yield from driver.query(me, find, client.TIMEOUT)):
                 for key in keys:
                     yield from client.send(me, driver, Address(TYPE, str(decode_key(key))), Tick())
-        except EntityCallFailed, StoreError:
+        except CallFailed, StoreError:
             self._plan()
 
 

@@ -20,8 +20,8 @@ from meshrt.cluster.clients.client.current import may_become_client
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.durable.entities.interface.runtime import (
     ON_START,
+    CallFailed,
     Driver,
-    EntityCallFailed,
     EntityType,
     current_driver,
     is_registered,
@@ -139,7 +139,7 @@ class _Alarm:
             # The owner's clock may be wrong, and another node may be the owner by the next slot.
             with suppress(CronError):
                 delay = min(delay, next_slot(workflow.cron, workflow.zone, sent_at) - sent_at)
-        except EntityCallFailed as failure:
+        except CallFailed as failure:
             if not client.is_transient(failure, driver):
                 name = short_name(workflow.name)
                 driver.warn(f"cannot start the scheduled workflow {name}: {failure.text}")

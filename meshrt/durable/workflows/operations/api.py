@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 from meshrt.cluster.clients.client.current import Client, current_client
 from meshrt.cluster.terms.digest import is_same_content
 from meshrt.cluster.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, REFUSED, REUSED_RUN_ID
-from meshrt.durable.entities.interface.runtime import EntityCallFailed, current_driver, encode_name
+from meshrt.durable.entities.interface.runtime import CallFailed, current_driver, encode_name
 from meshrt.durable.entities.interface.turns import turn_of
 from meshrt.durable.store.interface import Message, encode_key
 from meshrt.durable.workflows import client
@@ -46,7 +46,7 @@ from meshrt.values.structs.workflows import Run, Signal
 
 Later = Generator[Any, Any, Any]
 
-OnTimeout = Callable[[EntityCallFailed], Any]
+OnTimeout = Callable[[CallFailed], Any]
 """A function that returns the outcome for a request that has not been answered in time."""
 
 
@@ -151,7 +151,7 @@ def _send(
     return (yield from client.to_existing(me, driver, address, send, seconds))
 
 
-def timed_out(_failure: EntityCallFailed) -> Any:
+def timed_out(_failure: CallFailed) -> Any:
     """Return `Err(Timeout)`. This is the `OnTimeout` of Mesh code."""
     return outcomes.TIMED_OUT
 
@@ -163,8 +163,8 @@ def status(me: Process, run: Run, on_timeout: OnTimeout = timed_out) -> Later:
         return (yield from execution.status(me, run))
     try:
         record = yield from _read_status(me, address)
-    except EntityCallFailed as failure:
-        if failure.is_permanent:
+    except CallFailed as failure:
+        if not failure.is_transient:
             raise
         return on_timeout(failure)
     return outcomes.status_of(record)
@@ -201,8 +201,8 @@ def await_run(me: Process, run: Run, ms: int, on_timeout: OnTimeout = timed_out)
         return outcomes.TIMED_OUT
     try:
         record = yield from with_result(me, driver, address, record)
-    except EntityCallFailed as failure:
-        if failure.is_permanent:
+    except CallFailed as failure:
+        if not failure.is_transient:
             raise
         return on_timeout(failure)
     return outcomes.result_of(run, record)
@@ -213,8 +213,8 @@ def _await_as_client(
 ) -> Later:
     try:
         record = yield from gateway.read_run(me, cluster, _address(run), ms)
-    except EntityCallFailed as failure:
-        if failure.is_permanent:
+    except CallFailed as failure:
+        if not failure.is_transient:
             raise
         return on_timeout(failure)
     try:
@@ -227,7 +227,7 @@ def _await_as_client(
 def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any]:
     """Warn if an `await` has timed out only because the clock of a test stands still."""
     driver = current_driver()
-    with suppress(EntityCallFailed):
+    with suppress(CallFailed):
         record = yield from client.read_record(me, driver, _address(run), ReadStatus())
         is_waiting = record is not None and record.state in (WAITING, RETRYING)
         if record and is_waiting and (delay := record.due - driver.clock.wall()) <= ms:

@@ -29,12 +29,13 @@ from meshrt.cluster.terms.stored import decode_term, encode_term
 from meshrt.cluster.wire import statuses
 from meshrt.cluster.wire.statuses import TIMED_OUT
 from meshrt.durable.entities.interface.runtime import (
+    CallFailed,
     CallFields,
     Driver,
-    EntityCallFailed,
     authorize_stored,
     checked_driver,
     current_driver,
+    entity_failure,
     is_too_large,
     origin_of,
 )
@@ -90,7 +91,7 @@ def ask(me: Process, cluster: Client, request: Request, type: str, function: str
 def change_run(
     me: Process, cluster: Client, address: Address, change: Change, id: bytes | None, seconds: float
 ) -> Generator[Any, Any, object]:
-    """Change a run through a node, and return the reply. Raises `EntityCallFailed`."""
+    """Change a run through a node, and return the reply. Raises `CallFailed`."""
     fields = (*address, change.TAG, encode_term(change.to_term()), id)
     name = address.type.removeprefix(TYPE_PREFIX)
     schema = ""
@@ -115,7 +116,7 @@ def read_run(
     """Return the record of a run through a node, or None if it does not exist.
 
     Unless `ms` is None, wait for that many milliseconds until the run is settled.
-    Raises `EntityCallFailed`, with `UNAVAILABLE` after a timeout.
+    Raises `CallFailed`, with `UNAVAILABLE` after a timeout.
     """
     timeout = client.TIMEOUT if ms is None else max(ms / 1000, client.ROUND_TRIP)
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
@@ -126,7 +127,7 @@ def read_run(
 def read_stream(
     me: Process, cluster: Client, address: Address, stream: Stream, after: int, ms: int
 ) -> Generator[Any, Any, reader.Page]:
-    """Return the result of `reader.read_page` through a node. Raises `EntityCallFailed`."""
+    """Return the result of `reader.read_page` through a node. Raises `CallFailed`."""
     name = address.type.removeprefix(TYPE_PREFIX)
     request = Request(
         "workflow.stream",
@@ -144,12 +145,12 @@ def read_store_identity(
 ) -> Generator[Any, Any, str]:
     """Return `caller_transaction.identity` of the cluster's store, for a start of a run.
 
-    Raises `EntityCallFailed`.
+    Raises `CallFailed`.
     """
     request = Request("workflow.store", (type_,), seconds, Delivery.REPEATABLE)
     status, reply = yield from exchange(me, cluster, request)
     if status != statuses.OK:
-        raise EntityCallFailed("Workflow.start", status, reply)
+        raise entity_failure("Workflow.start", status, reply)
     return str(reply)
 
 
@@ -178,14 +179,14 @@ CATALOGUES.append(_definitions)
 
 
 def operation(name: str) -> Callable[[Operation], Operation]:
-    """Register an operation `for_tokens`, which passes an `EntityCallFailed` to the client."""
+    """Register an operation `for_tokens`, which passes a `CallFailed` to the client."""
 
     def register(function: Operation) -> Operation:
         def serve(me: Process, connection: Connection, request: ClientRequest) -> Steps:
             try:
                 return (yield from function(me, connection, request))
-            except EntityCallFailed as failure:
-                raise RequestFailed(failure.status, failure.text) from None
+            except CallFailed as failure:
+                raise RequestFailed(failure.cause.value, failure.text) from None
 
         return operations.operation(name, for_tokens=True)(serve)
 

@@ -117,7 +117,7 @@ def _first_read(
 
 
 def _send(me: Process, read: _Read) -> Generator[Any, Any, Any]:
-    """Return the result of `_perform`. Raises `EntityCallFailed`."""
+    """Return the result of `_perform`. Raises `CallFailed`."""
     if (cluster := current_client()) is None:
         return (yield from _query(me, current_driver(), read, client.TIMEOUT))
     request = Request("workflow.list", tuple(read), client.TIMEOUT, Delivery.REPEATABLE)

@@ -127,7 +127,7 @@ def _page_problem(after: str, limit: int) -> str:
 def _read(
     me: Process, driver: Driver, workflow: str, after: str, limit: int, seconds: float
 ) -> Later:
-    """Return the fields of each `ScheduleInfo`. Raises `EntityCallFailed`."""
+    """Return the fields of each `ScheduleInfo`. Raises `CallFailed`."""
     deadline = monotonic() + seconds
     rows: list[tuple[str, str, str, str, int]] = []
     while True:

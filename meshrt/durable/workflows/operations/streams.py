@@ -7,7 +7,7 @@ from typing import Any, Final
 from meshrt.cluster.clients.client.current import current_client
 from meshrt.cluster.terms.stored import UnreadableState
 from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.interface.runtime import EntityCallFailed, current_driver
+from meshrt.durable.entities.interface.runtime import CallFailed, current_driver
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.engine import outcomes
 from meshrt.durable.workflows.engine.emitter import check_name
@@ -62,7 +62,7 @@ def read(run: Run, stream: Stream, after: int, ms: int) -> Iter:
 def next_events(
     me: Process, run: Run, stream: Stream, after: int, ms: int, on_timeout: api.OnTimeout
 ) -> Generator[Any, Any, Events]:
-    """Wait up to `ms` milliseconds for the events after an offset. Raises `EntityCallFailed`."""
+    """Wait up to `ms` milliseconds for the events after an offset. Raises `CallFailed`."""
     address = api.readable_address(me, run)
     check_name(stream)
     if not 0 <= after < NEVER:
@@ -77,8 +77,8 @@ def next_events(
             else:
                 driver = current_driver()
                 page = yield from reader.read_page(me, driver, address, stream.text, after, wait)
-        except EntityCallFailed as failure:
-            if failure.is_permanent:
+        except CallFailed as failure:
+            if not failure.is_transient:
                 raise
             return (), on_timeout(failure)
         events = _decode(address, stream, page)

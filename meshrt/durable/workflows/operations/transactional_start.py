@@ -13,7 +13,7 @@ from meshrt.cluster.clients.client.current import current_client, is_client
 from meshrt.cluster.clients.client.trace_context import current_context
 from meshrt.cluster.terms.digest import content_digest
 from meshrt.cluster.wire.statuses import MATCH_BUILDS, UNAVAILABLE
-from meshrt.durable.entities.interface.runtime import EntityCallFailed, current_driver
+from meshrt.durable.entities.interface.runtime import CallFailed, current_driver, entity_failure
 from meshrt.durable.entities.interface.schemas import parse_schema
 from meshrt.durable.schema.call_schema import CallSchema, Conflict, conflict
 from meshrt.durable.schema.model import InvalidSchema
@@ -160,11 +160,11 @@ def _ask_for_store(me: Process, type_: str) -> Steps[str | None]:
                 yield from current_driver().query(me, caller_transaction.identity, client.TIMEOUT)
             )
         except StoreError as error:
-            raise EntityCallFailed("Workflow.start", UNAVAILABLE, str(error)) from None
+            raise entity_failure("Workflow.start", UNAVAILABLE, str(error)) from None
     try:
         return (yield from gateway.read_store_identity(me, cluster, type_, _TIMEOUT))
-    except EntityCallFailed as failure:
-        if failure.is_permanent:
+    except CallFailed as failure:
+        if not failure.is_transient:
             raise
         text = f"the runs that transactions start may have to wait for the cluster: {failure.text}"
         log.write("warning", text, logger="mesh.workflows")

@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from meshrt.cluster.terms.stored import UnreadableState, decode_term
 from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.interface.runtime import Driver, EntityCallFailed
+from meshrt.durable.entities.interface.runtime import CallFailed, Driver
 from meshrt.durable.store.interface import JournalRange, StoreError, encode_key
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.rules.record import BLOCKED, READY, SETTLED, Address
@@ -74,7 +74,7 @@ def read_page(
 ) -> Generator[Any, Any, Page]:
     """Return the rows after an offset, or none if they take more than `ms` milliseconds.
 
-    Raises `EntityCallFailed`, also if the run cannot be reached.
+    Raises `CallFailed`, also if the run cannot be reached.
     """
     seconds = ms / 1000
     request = ReadStream(text, after)
@@ -115,8 +115,8 @@ def _await_status(
     while (left := deadline - monotonic()) > 0 and not driver.is_stopped:
         try:
             return (yield from client.read_record(me, driver, address, poll, left))
-        except EntityCallFailed as failure:
-            if failure.is_permanent:
+        except CallFailed as failure:
+            if not failure.is_transient:
                 raise
         yield from me.sleep(int(min(max(deadline - monotonic(), 0) * 1000, _PAUSE)))
     # A long poll times out in the same way whether the run is silent or cannot be reached.

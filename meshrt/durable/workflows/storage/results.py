@@ -27,7 +27,7 @@ def with_result(
     """Return `record` with all of `Result.data`, or None if the run no longer exists.
 
     The data comes from the store, and does not pass through the record's owner. Raises
-    `EntityCallFailed`.
+    `CallFailed`.
     """
     if record is None or record.result is None or not record.result.row_size:
         return record

@@ -128,7 +128,7 @@ fn count(id :: Int) = on_web(fn -> Room.next(id) - 1 end)
 fn attempt(function) = on_web(fn -> Service.attempt(function) end)
 
 fn lacks_reply(function) -> Bool do
-  "${on_web(fn -> Service.attempt(function) end)}".contains("has already taken effect")
+  "${attempt(function)}".starts_with("Err(NoReply(the request has already taken effect")
 end
 
 test("a delayed cast starts its key, moves with it, and arrives once") do

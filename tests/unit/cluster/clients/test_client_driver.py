@@ -33,6 +33,7 @@ from meshrt.cluster.wire.statuses import (
     UNAVAILABLE,
     UNKNOWN,
 )
+from meshrt.values.failure import Cause
 from tests.unit.cluster.clients.fake_connection import FakeConnection
 
 
@@ -101,7 +102,11 @@ async def test_only_safe_requests_are_sent_again(cluster: Cluster) -> None:
     assert (call.request, [node.name for node in call.lost_nodes]) == (1, ["n0@host"])
     assert call.age_ms is not None and (read.request, read.age_ms) == (3, None)
     cluster.node.receive(ClientReply(1, OVERLOADED, ""), ClientReply(3, OVERLOADED, ""))
-    assert [future.result(0).status for future in futures] == [UNKNOWN, UNKNOWN, OVERLOADED]
+    assert [future.result(0).status for future in futures] == [
+        UNKNOWN,
+        Cause.NO_CONNECTION,
+        OVERLOADED,
+    ]
 
 
 @with_cluster

@@ -29,10 +29,10 @@ from meshrt.cluster.wire.messages import (
 from meshrt.cluster.wire.statuses import (
     FORBIDDEN,
     INCOMPATIBLE,
+    NO_REPLY,
     OK,
     OVERLOADED,
     REDIRECTED,
-    UNKNOWN,
 )
 from meshrt.cluster.wire.tokens import Claims
 from meshrt.durable.entities import gateway, runtime  # noqa: F401 - `gateway` registers its operations
@@ -117,7 +117,7 @@ async def test_bad_request_fails_alone(server: ClientServer, _: pytest.MonkeyPat
     requests = [request(1, "crash"), request(2, "other"), request(3, "entity.call", 1), request(4)]
     await statuses(client, *requests)
     by_number = {reply.request: reply.status for reply in client.sent}
-    assert by_number == {1: UNKNOWN, 2: INCOMPATIBLE, 3: INCOMPATIBLE, 4: OK}
+    assert by_number == {1: NO_REPLY, 2: INCOMPATIBLE, 3: INCOMPATIBLE, 4: OK}
     await statuses(hostile, Send(1, 1, "message"))
     assert hostile.closed and not client.closed
 

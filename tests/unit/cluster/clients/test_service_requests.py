@@ -7,10 +7,12 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.remote import service_requests
+from meshrt.cluster.remote.failures import failure_in
 from meshrt.cluster.remote.service_requests import DELIVERY, MAX_BACKLOG, serve_delivery
 from meshrt.cluster.wire.messages import Request
 from meshrt.process.behaviours import service
 from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.values.failure import Cause, Failure
 
 
 class RemoteService:
@@ -28,9 +30,9 @@ class RemoteService:
             replies: list[Any] = []
             connection: Any = SimpleNamespace(send=lambda reply, _sender: replies.append(reply))
             serve_delivery(self.process, connection, Request(1, 1, 1, 1, *handler, arguments))
-            return None, replies[0].text or None
+            return None, None if replies[0].ok else failure_in(replies[0])
         self.process.unread += self.is_hung
-        return (None, "timeout") if self.is_hung else ("reply", None)
+        return (None, Failure(Cause.TIMEOUT, "late")) if self.is_hung else ("reply", None)
 
 
 def outcome(pid: Any) -> str:
@@ -40,7 +42,7 @@ def outcome(pid: Any) -> str:
     except StopIteration as end:
         return str(end.value)
     except CallFailed as failure:
-        return failure.kind
+        return failure.cause.name.lower()
     raise AssertionError("the call waits")
 
 
@@ -58,5 +60,5 @@ def test_service_name_from_a_client_does_not_become_a_metric_label(
 ) -> None:
     counts: Any = {"(unknown)": 0}
     monkeypatch.setattr(service, "CALL_TIMEOUTS", counts)
-    assert "Invented.peek" in service.record_timeout(("Invented", "peek", "()"), 0)
+    assert "Invented.peek" in service.record_timeout(("Invented", "peek", "()"), 0).text
     assert counts == {"(unknown)": 1}

@@ -17,7 +17,6 @@ from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import Service
 from meshrt.process.behaviours.token_backlog import (
     MAX_BACKLOG_BYTES,
-    NO_ROOM,
     Label,
     label_of,
     token_refusal,
@@ -26,6 +25,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import spawn
 from meshrt.program.startup import run
+from meshrt.values.failure import Cause
 from tests.unit.cluster.state.scripted_peers import Line, Steps, with_peers
 
 HALF = Label("web", MAX_BACKLOG_BYTES // 2)
@@ -126,8 +126,8 @@ def test_only_the_requests_of_tokens_may_not_wait_in_a_slot() -> None:
     host: Any = None
     for arguments, is_refused in (("text",), False), (("text", HALF.as_argument()), True):
         for operation in Invoke(CALL, arguments), ClientCast((CAST, arguments)):
-            reason = Instances.refusal_to_wait(host, Entry(operation)) or ""
-            assert reason.startswith(NO_ROOM) is is_refused
+            failure = Instances.refusal_to_wait(host, Entry(operation))
+            assert (failure and failure.cause) is (Cause.NO_ROOM if is_refused else None)
 
 
 def test_charge_ends_with_a_crash() -> None:
@@ -154,7 +154,7 @@ def test_publication_counts_once_until_all_members_have_read_it(is_from_peer: bo
             assert second.sent[-1].args == charge.args
         assert (yield from me.receive()) == 5
         receive(node, first, [Request(9, 5, 0, 1, "Group", "room", "", ("web",))])
-        assert first.sent[-1].value.startswith(f"{NO_ROOM} `web` has 48 MiB")
+        assert first.sent[-1].value.startswith("the token `web` has 48 MiB")
         slow.interrupt(KILLED)
         yield from until(me, has_room)
 
@@ -171,7 +171,7 @@ def test_publication_needs_room_on_each_peer(monkeypatch: pytest.MonkeyPatch) ->
 
     def test(me: Process, node: Node, first: Line, second: Line) -> Steps:
         spawn(answer, node, first, None)
-        spawn(answer, node, second, f"{NO_ROOM} is full")
+        spawn(answer, node, second, "the token is full")
         assert "is full" in (yield from failure_of(node.groups.check_room(me, "web")))
 
     with_peers(test)

@@ -17,6 +17,7 @@ from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, owners_in, s
 from meshrt.cluster.sharding.protocol.region import MAX_WAITING, Instance, Region
 from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Stopped
 from meshrt.cluster.wire.messages import Incarnation, ShardMember, ShardView
+from meshrt.values.failure import Cause, Failure
 
 A, B = (ShardMember(name, SHARDS, False, ("S",)) for name in "ab")
 OWN_KEYS = [key for key in range(40) if owners_in((A, B), "S")[shard_of(key)] == "a"]
@@ -84,14 +85,14 @@ class Node:
             instance.events.append(entry.context)
             instance.is_closing |= entry.context == "exit"
 
-    def refusal_to_wait(self, entry: Entry) -> str | None:
-        return "no room" if entry.context == "token" else None
+    def refusal_to_wait(self, entry: Entry) -> Failure | None:
+        return Failure(Cause.NO_ROOM, "no room") if entry.context == "token" else None
 
     def resume_later(self, key: Key) -> None:
         pass
 
-    def refuse(self, entry: Entry, reason: str) -> None:
-        self.refused.append((entry.context, reason))
+    def refuse(self, entry: Entry, failure: Failure) -> None:
+        self.refused.append((entry.context, failure.text))
 
     def on_conflict(self, key: Key, loser: Rank, winner: Rank) -> None:
         self.conflicts.append((key, loser.id))

@@ -7,26 +7,25 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.cluster.node.driver import Node
-from meshrt.cluster.remote import service_requests
+from meshrt.cluster.remote.failures import failure_in, failure_reply
 from meshrt.cluster.remote.receiving import receive
 from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Call, CallReply, CallStatus, Request
-from meshrt.cluster.wire.statuses import INCOMPATIBLE
 from meshrt.durable.continuity import routes
-from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.function_references import identified
 from meshrt.process.core.process import Process
 from meshrt.process.core.spawning import spawn
+from meshrt.values.failure import Cause, Failure
 from tests.unit.cluster.state.scripted_peers import Line, Steps, with_peers
 
 
-def answer_with(node: Node, peer: Any, status: CallStatus, text: str) -> None:
+def answer_with(node: Node, peer: Any, status: CallStatus, text: str, value: object = None) -> None:
     """Make `peer` fail the next call that it receives."""
 
     def answer(me: Process) -> Steps:
         while not (calls := [sent for sent in peer.sent if isinstance(sent, Call | Request)]):
             yield me.yield_turn()
-        receive(node, peer, [CallReply(calls[0].request, status, None, text)])
+        receive(node, peer, [CallReply(calls[0].request, status, value, text)])
 
     spawn(answer)
 
@@ -61,21 +60,28 @@ def test_route_that_exits_with_shutdown_by_itself_does_not_run_again(
 
 
 @pytest.mark.parametrize(
-    ("status", "text", "expected"),
+    ("status", "value", "text", "error"),
     [
-        (CallStatus.FAILED, "refused: the result is too deep", None),
-        (CallStatus.INCOMPATIBLE, "refused: cannot send or receive this", INCOMPATIBLE),
-        (CallStatus.BAD_ARGUMENT, "refused: unknown type in the result", INCOMPATIBLE),
+        (CallStatus.FAILED, None, "refused: too deep", "NoReply(too deep)"),
+        (CallStatus.BAD_ARGUMENT, None, "refused: unknown type", "Refused(unknown type)"),
+        (CallStatus.FAILED, (Cause.EXITED.value, ""), "noproc", "Crashed(noproc)"),
+        (CallStatus.FAILED, (Cause.REFUSED.value, "", "more"), "too long", "Refused(too long)"),
+        (CallStatus.FAILED, (99, ""), "overloaded", "NoReply(overloaded)"),
     ],
 )
-def test_service_call_is_incompatible_only_if_its_status_is_a_refusal(
-    status: CallStatus, text: str, expected: int | None
+def test_cause_of_a_reply_decides_the_error_of_a_service_call(
+    status: CallStatus, value: object, text: str, error: str
 ) -> None:
     def test(me: Process, node: Node, _hung: Line, peer: Line) -> Steps:
-        answer_with(node, peer, status, text)
+        answer_with(node, peer, status, text, value)
         pid = node.pid(PidTriple(peer.peer.name, 7, 5))
-        with pytest.raises(CallFailed) as failure:
-            yield from service_requests.call(me, pid, ("Main.Till", "peek", "() -> Int"), (), 30)
-        assert failure.value.status == expected
+        _, failure = yield from pid.call(me, ("Main.Till", "peek", "() -> Int"), (), 30_000)
+        assert failure is not None and repr(failure.error) == error
 
     with_peers(test)
+
+
+@pytest.mark.parametrize("cause", Cause)
+def test_failure_survives_its_reply(cause: Cause) -> None:
+    failure = Failure(cause, "refused: the text", "main.mpl:1 on a@h:1")
+    assert failure_in(failure_reply(1, failure)) == failure

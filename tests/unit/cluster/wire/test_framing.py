@@ -550,10 +550,15 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
         assert outcome(message_of, case) == outcome(codec_module._validate_message, case), case
 
 
-@pytest.mark.parametrize("status", [CallStatus.TIMEOUT.value, -2, 7, True, False, 0.0, "", ()])
+@pytest.mark.parametrize("status", [CallStatus.TIMEOUT.value, -2, True, False, 0.0, "", ()])
 def test_reply_with_an_invalid_or_local_status_is_rejected(status: object) -> None:
     with pytest.raises(ProtocolError, match="malformed CallReply: status expected"):
         message_of((CallReply.tag, 1, status, None, ""))
+
+
+def test_reply_with_the_status_of_a_later_release_may_have_run() -> None:
+    reply = message_of((CallReply.tag, 1, 99, None, "new"))
+    assert reply == CallReply(1, CallStatus.FAILED, None, "new")
 
 
 def test_call_with_too_many_arguments_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:

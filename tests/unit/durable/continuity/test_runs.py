@@ -13,7 +13,6 @@ from meshrt.durable.continuity.held_keys import HeldKeys
 from meshrt.durable.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING, Record
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.definition import EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.rules.turn import current_turn
 from meshrt.durable.entities.testing import advance, restart
 from meshrt.durable.store.tables import SqlStore
@@ -23,6 +22,7 @@ from meshrt.durable.workflows.registry import WORKFLOWS
 from meshrt.durable.workflows.rules.record import Address
 from meshrt.durable.workflows.rules.requests import Lose, ReadStatus
 from meshrt.process.api import Process, spawn
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
@@ -137,7 +137,7 @@ def test_submission_outlasts_a_view_from_before_the_admission_of_the_submitter(
         monkeypatch.setattr(entity, "_is_hosted", lambda _record: False)
         other = WORK._replace(work="other")
         assert (yield from node.records.submit(me, inf, "a", other, is_startup))[0] == "undefined"
-        with pytest.raises(EntityCallFailed):
+        with pytest.raises(CallFailed):
             yield from node.records.submit(me, 0.01, "b", WORK, is_startup)
         monkeypatch.setattr(entity, "_is_hosted", lambda _record: next(answers, True))
         yield from node.submit(is_startup=is_startup)

@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.process.api import Process
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.program.startup import run
 
 Steps = Generator[Any, Any, Any]
@@ -27,6 +27,6 @@ def result_of(body: Callable[[Process], Steps]) -> Any:
 
 
 def failure_of(call: Steps) -> Steps:
-    with pytest.raises(EntityCallFailed) as caught:
+    with pytest.raises(CallFailed) as caught:
         yield from call
     return caught.value

@@ -24,6 +24,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
 from meshrt.std import entity
 from meshrt.values import Ok, Panic, call_error
+from meshrt.values.failure import NO_PROCESS
 from tests.unit.durable.entities.driving import Steps, failure_of, increment, result_of
 
 
@@ -162,7 +163,7 @@ def test_unreadable_reply_is_unknown(counter: EntityType, monkeypatch: pytest.Mo
     add = counter.call("add", increment)
     monkeypatch.setattr(definition, "decode_term", unreadable)
     failure = result_of(body)
-    assert failure.error is call_error.Timeout
+    assert isinstance(failure.error, call_error.NoReply)
     assert failure.message.endswith("cannot read the reply: unknown type Main.New")
 
 
@@ -309,7 +310,7 @@ def test_turn_whose_job_needs_a_stopped_service_is_redirected(
     counter: EntityType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def call_service() -> None:
-        raise CallFailed("noproc: noproc")
+        raise CallFailed(NO_PROCESS)
 
     def delegate(me: Process, count: int) -> Steps:
         return count, (yield from job.wait(me, job.start(me, call_service)))

@@ -10,13 +10,13 @@ import pytest
 from meshrt.durable.entities import driver as drivers
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.definition import EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.turn import RUNNING
 from meshrt.durable.store.interface import NEVER
 from meshrt.durable.store.sqlite.store import SqliteStore
 from meshrt.process.api import Process, Suspending, spawn
 from meshrt.process.behaviours import job
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.scheduler import PREEMPTED, scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.observe import health
@@ -48,7 +48,7 @@ def test_handler_needs_an_id_to_change_another_entity(
         try:
             client = get if kind == "read" else add
             return (yield from client(me, 2, id="x" if kind == "write with id" else None))
-        except EntityCallFailed as failure:
+        except CallFailed as failure:
             return failure.message
 
     def ask(me: Process, count: int) -> Steps:

@@ -7,11 +7,11 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.terms.stored import UnreadableState
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.store.interface import encode_key
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.storage.journals import JournalReader
 from meshrt.process.api import Process
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok, Panic, Some
 from meshrt.values.structs.workflows import Run, Signal
@@ -62,7 +62,7 @@ def test_handler_signals_and_reads_an_existing_run(program: Program) -> None:
 
 def test_handler_cannot_give_a_signal_an_id(program: Program) -> None:
     run = program.run(receive)
-    with pytest.raises(EntityCallFailed, match="remove its `id:`"):
+    with pytest.raises(CallFailed, match="remove its `id:`"):
         in_handler(program, partial(signal, run.run, GO, 1, "once"))
 
 
@@ -71,7 +71,7 @@ def test_handler_cannot_read_the_run_that_it_starts(
     program: Program, read: Callable[[Run], Any]
 ) -> None:
     flow = program.workflow(int)
-    with pytest.raises(EntityCallFailed, match="only after this handler has returned"):
+    with pytest.raises(CallFailed, match="only after this handler has returned"):
         in_handler(program, lambda: read(start("a", flow)))
 
 

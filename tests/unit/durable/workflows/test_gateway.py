@@ -9,9 +9,9 @@ from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.cluster.wire import statuses
 from meshrt.durable.entities import runtime
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows import client
 from meshrt.durable.workflows.operations import api, gateway, schedule_api, streams
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok, Some, workflow_state
 from tests.unit.durable.workflows.fake_gateway import Gateway
@@ -88,7 +88,7 @@ def test_signals_with_one_id_are_stored_once(program: Program) -> None:
 def test_client_learns_that_a_run_does_not_exist(program: Program) -> None:
     run = program.handle(program.workflow(int))
     assert (run.result, program.call(status, run.run)) == (NOT_FOUND, NOT_FOUND)
-    with pytest.raises(EntityCallFailed, match="does not exist"):
+    with pytest.raises(CallFailed, match="does not exist"):
         run.signal()
 
 
@@ -114,10 +114,10 @@ def test_await_has_the_rest_of_its_timeout(
 def test_refused_read_is_not_a_timeout(program: Program) -> None:
     run = program.run(int).run
     program.fail("result", statuses.REFUSED)
-    with pytest.raises(EntityCallFailed, match=r"Workflow\.await.*a fault"):
+    with pytest.raises(CallFailed, match=r"Workflow\.await.*a fault"):
         program.call(await_run, run, 0)
     program.fail("status", statuses.REFUSED)
-    with pytest.raises(EntityCallFailed, match=r"Workflow\.status.*a fault"):
+    with pytest.raises(CallFailed, match=r"Workflow\.status.*a fault"):
         program.call(status, run)
 
 
@@ -141,7 +141,7 @@ def test_unanswered_requests_end_at_their_timeout(program: Program) -> None:
     program.disconnect_store()
     deadline = program.seconds + 2 * client.TIMEOUT + 1
     assert program.call(Suspending(api.status), run) == TIMEOUT
-    with pytest.raises(EntityCallFailed):
+    with pytest.raises(CallFailed):
         program.call(Suspending(api.cancel), run)
     assert program.seconds < deadline
 

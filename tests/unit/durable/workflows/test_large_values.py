@@ -11,11 +11,11 @@ import pytest
 
 from meshrt.cluster.terms.digest import hash_value
 from meshrt.cluster.terms.size import MAX_ELEMENTS, MAX_VALUE_BYTES
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.store.interface import Commit
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows.admin import dashboard, details
 from meshrt.durable.workflows.rules import journal
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.scheduling.preemption import is_safepoint
 from meshrt.values import List, Ok, Panic
 from tests.unit.durable.workflows.operating import addresses, in_trio
@@ -118,7 +118,7 @@ def test_store_with_a_lower_limit_refuses_a_value_or_blocks_its_run(
     monkeypatch.setattr(program.driver, "settings", program.driver.settings._replace(max_value=999))
     run = program.run(receive)
     for request in partial(program.start, program.workflow(receive), "b"), run.signal:
-        with pytest.raises(EntityCallFailed, match=r"the limit of this store is 999\. Keep large"):
+        with pytest.raises(CallFailed, match=r"the limit of this store is 999\. Keep large"):
             request(bytes(1000))
     for name, body in ("body", partial(bytes, 1000)), ("step", program.step("s", lambda: LARGE)):
         assert "but the limit is 999. Keep large" in program.run(body, name=name).result._0._0
@@ -142,7 +142,7 @@ def test_damaged_result_is_an_error_and_blocks_the_parent(program: Program, dama
         program.sql(f"DELETE {RESULT_ROWS}")
     else:
         program.sql("UPDATE _mesh_store_journal SET data = x'c0' WHERE stream LIKE '%/result'")
-    with pytest.raises(EntityCallFailed, match="the result of the run `a` cannot be read"):
+    with pytest.raises(CallFailed, match="the result of the run `a` cannot be read"):
         _ = run.result
     parent = program.run(lambda: await_run(run.run, 60_000), name="parent")
     assert "cannot be read" in parent.result._0._0

@@ -10,11 +10,11 @@ from meshrt.cluster.clients.client.requests import Delivery, Request
 from meshrt.cluster.terms import codec
 from meshrt.cluster.terms.stored import decode_term, encode_term
 from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.store.interface import encode_key
 from meshrt.durable.workflows.admin import runs as stored_runs
 from meshrt.durable.workflows.operations import api, listing
 from meshrt.durable.workflows.registry import TailCall, Workflow
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Err, Ok, Panic, workflow_state
 from meshrt.values.collections.map import Map
@@ -101,7 +101,7 @@ def test_search_fails_clearly(program: Program) -> None:
     with pytest.raises(Panic, match="NUL"):
         count(program, workflow, tags=Map({"a": "\0"}))
     program.disconnect_store()
-    with pytest.raises(EntityCallFailed, match=r"Workflow\.count of flow"):
+    with pytest.raises(CallFailed, match=r"Workflow\.count of flow"):
         count(program, workflow)
 
 

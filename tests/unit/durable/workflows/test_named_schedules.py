@@ -8,9 +8,9 @@ import pytest
 from meshrt.cluster.wire import statuses
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.definition import EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows.operations import api, schedule_api
 from meshrt.durable.workflows.registry import WORKFLOWS, Workflow
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Ok, Panic
@@ -111,7 +111,7 @@ def test_name_of_another_workflow_is_refused(program: Program, sync: Workflow) -
     other = program.workflow(panic)
     program.do(schedule, "ann", sync)
     for change, advice in (schedule, "Choose another name"), (unschedule, "Unschedule it through"):
-        with pytest.raises(EntityCallFailed, match=f"`ann` belongs to the workflow sync. {advice}"):
+        with pytest.raises(CallFailed, match=f"`ann` belongs to the workflow sync. {advice}"):
             program.do(change, "ann", other)
 
 
@@ -131,7 +131,7 @@ def test_name_of_another_workflow_is_refused(program: Program, sync: Workflow) -
 def test_invalid_schedule_fails_at_the_call(
     program: Program, sync: Workflow, name: str, options: dict[str, str], text: str
 ) -> None:
-    with pytest.raises(EntityCallFailed, match=f"Workflow.schedule was refused: .*{text}"):
+    with pytest.raises(CallFailed, match=f"Workflow.schedule was refused: .*{text}"):
         program.do(partial(schedule, **options), name, sync)
     assert "schedule" not in program.requests
 
@@ -238,5 +238,5 @@ def test_list_has_pages_in_the_order_of_the_names(program: Program, sync: Workfl
     assert [names("", 3), names("c", 3), names("", 9, sync)] == ["abc", "d", "acd"]
     (info,) = program.do(schedules, "", 1)
     assert (info.workflow, info.cron, info.due) == ("Main.sync", HOURLY, MIDNIGHT + HOUR)
-    with pytest.raises(EntityCallFailed, match="from 0 to 500"):
+    with pytest.raises(CallFailed, match="from 0 to 500"):
         names("", 501)

@@ -8,7 +8,6 @@ import pytest
 
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.durable.entities.definition import EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.caller import Call, ClientOrigin
 from meshrt.durable.store.interface import NEVER
@@ -16,6 +15,7 @@ from meshrt.durable.workflows import client
 from meshrt.durable.workflows.definition import define_workflow
 from meshrt.durable.workflows.operations import api
 from meshrt.durable.workflows.rules import requests
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import NONE, Ok, Some, workflow_state
 from meshrt.values.structs.workflows import Run
@@ -207,7 +207,7 @@ def test_await_of_a_caller_times_out_or_is_refused(program: Program) -> None:
     run = program.run(receive)
     assert program.call(await_run, run.run, 100) == TIMEOUT
     program.fail("await", protocol.REFUSED)
-    with pytest.raises(EntityCallFailed, match="await of flow was refused"):
+    with pytest.raises(CallFailed, match="await of flow was refused"):
         program.call(await_run, run.run, HOUR)
 
 
@@ -215,7 +215,7 @@ def test_unknown_run_is_not_found(program: Program) -> None:
     run = program.handle(program.workflow(receive))
     assert program.call(await_run, run.run, HOUR) == program.call(status, run.run) == NOT_FOUND
     for request in run.signal, run.cancel, run.resume:
-        with pytest.raises(EntityCallFailed, match="the run does not exist"):
+        with pytest.raises(CallFailed, match="the run does not exist"):
             request()
 
 
@@ -223,10 +223,10 @@ def test_repeated_start_needs_the_same_arguments(program: Program) -> None:
     flow = program.workflow(program.step("pay"))
     program.start(flow, "a", 1)
     program.start(flow, "a", 1)
-    with pytest.raises(EntityCallFailed, match="other arguments"):
+    with pytest.raises(CallFailed, match="other arguments"):
         program.start(flow, "a", 2)
     for other in flow._replace(parameters="(Int)"), flow._replace(result_type="Int"):
-        with pytest.raises(EntityCallFailed, match="other types"):
+        with pytest.raises(CallFailed, match="other types"):
             program.start(other, "a", 1)
     assert program.effects == ["pay 1"]
 
@@ -253,7 +253,7 @@ def test_request_gives_up_on_a_start_that_no_node_handles(program: Program) -> N
     flow = program.workflow(receive)
     with program.holding_casts():
         run = program.do(program.counter(lambda _count: start("a", flow)))
-        with pytest.raises(EntityCallFailed, match="no node has handled the start"):
+        with pytest.raises(CallFailed, match="no node has handled the start"):
             program.call(Suspending(api.cancel), run)
 
 
@@ -308,10 +308,10 @@ def test_client_cannot_store_a_value_with_which_the_run_would_block(program: Pro
             Suspending(partial(client.send, origin=origin)), program.driver, run.address, request
         )
 
-    with pytest.raises(EntityCallFailed, match="another signature"):
+    with pytest.raises(CallFailed, match="another signature"):
         send(1, requests.StartRun("()", "Int", encode_term(())))
     send(2, requests.StartRun("()", "()", encode_term(())))
-    with pytest.raises(EntityCallFailed, match="cannot read the arguments"):
+    with pytest.raises(CallFailed, match="cannot read the arguments"):
         send(3, requests.SignalRun("go :: Int", b"\xc1"))
     send(4, requests.SignalRun("go :: Int", encode_term(7)))
     # A repeated start only finds its run, so the owner's build does not matter.

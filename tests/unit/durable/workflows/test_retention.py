@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows.registry import TailCall
 from meshrt.durable.workflows.rules import lifecycle
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.values import Ok, Some
 from tests.unit.durable.workflows.program import (
     GO,
@@ -179,5 +179,5 @@ def test_missing_page_is_not_replaced_by_the_next_one(program: Program, pages: i
     for id_ in range(pages):
         run.request("subscribe", (run.address.type, str(id_)))
     program.sql("DELETE FROM _mesh_store_journal WHERE stream LIKE '%/watchers' AND position = 0")
-    with pytest.raises(EntityCallFailed, match="it is missing"):
+    with pytest.raises(CallFailed, match="it is missing"):
         run.request("notify_page", pages)

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.terms.size import MAX_VALUE_BYTES
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.durable.workflows.admin import dashboard
 from meshrt.durable.workflows.entity_types import records
 from meshrt.durable.workflows.rules import lifecycle
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.values import Ok, Panic
 from meshrt.values.structs.workflows import Signal
 from tests.unit.durable.workflows.operating import in_trio
@@ -101,7 +101,7 @@ def test_replay_keeps_the_result_of_try_signal(program: Program) -> None:
 
 def test_handler_cannot_ask_whether_a_run_had_finished(program: Program) -> None:
     add = program.counter(partial(try_signal, program.run(receive).run, GO))
-    with pytest.raises(EntityCallFailed, match="has no result in a handler"):
+    with pytest.raises(CallFailed, match="has no result in a handler"):
         program.do(add)
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from meshrt.cluster.wire import statuses
-from meshrt.durable.entities.interface.runtime import EntityCallFailed
+from meshrt.durable.entities.interface.runtime import CallFailed
 from meshrt.durable.workflows.definition import define_step
 from meshrt.durable.workflows.engine import emitter
 from meshrt.durable.workflows.engine.steps import current_context
@@ -346,7 +346,7 @@ def test_offset_of_another_run_or_stream_is_not_found(program: Program) -> None:
 
 def test_reader_with_another_type_fails(program: Program) -> None:
     run = program.run(emit("a"))
-    with pytest.raises(EntityCallFailed, match="has the type String instead of Int"):
+    with pytest.raises(CallFailed, match="has the type String instead of Int"):
         read(program, run, stream=Stream("out", "Int"))
 
 
@@ -355,5 +355,5 @@ def test_reader_reports_a_missing_row(program: Program, position: int) -> None:
     run = program.run(*[emit("a"), program.step("work")] * 3)
     sql = "DELETE FROM _mesh_store_journal WHERE stream LIKE '%/stream %' AND position = ?"
     program.sql(sql, position)
-    with pytest.raises(EntityCallFailed, match="a row is missing"):
+    with pytest.raises(CallFailed, match="a row is missing"):
         read(program, run)

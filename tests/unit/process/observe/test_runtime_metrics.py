@@ -19,8 +19,8 @@ from meshrt.cluster.clients.gateway.server import ClientServer
 from meshrt.cluster.node import api
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.definition import EntityType
-from meshrt.durable.entities.errors import EntityCallFailed
 from meshrt.process.api import Process, scheduler, spawn
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending, call
@@ -511,7 +511,7 @@ def test_entity_metrics_count_timeouts_and_released_shards(monkeypatch: pytest.M
     def body(me: Process) -> Steps:
         spawn(lambda caller: wait_call(caller, 1, timeout=10**7))
         yield from until(me, lambda: waiting)
-        with pytest.raises(EntityCallFailed, match="timed out"):
+        with pytest.raises(CallFailed, match="timed out"):
             yield from wait_call(me, 1, timeout=1)
         waiting[0].send(None)
         driver = runtime.current_driver()

@@ -153,7 +153,7 @@ def test_call_that_times_out_is_exported_once_as_an_error(service: Service) -> N
         seen.append([span.error for span in FINISHED if span.name == "Till.add"])
 
     assert run(main) == 0
-    assert seen == [["timeout: Till.add timed out after 1 ms"]] * 2
+    assert seen == [["Till.add timed out after 1 ms"]] * 2
 
 
 def test_spans_of_a_later_reply_and_of_an_ask_end_at_the_outcome(service: Service) -> None:
