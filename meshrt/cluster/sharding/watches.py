@@ -25,7 +25,7 @@ from meshrt.cluster.watches import gateway as gateway  # Registers the operation
 from meshrt.cluster.watches import metrics as metrics  # Registers the collector.
 from meshrt.cluster.watches import projections
 from meshrt.cluster.watches.definition import Definition, Key
-from meshrt.cluster.watches.polls import Poll, Reply, decode_reply, encode_reply
+from meshrt.cluster.watches.polls import Poll, Reply, decode_poll, decode_reply, encode_reply
 from meshrt.process.behaviours.service import (
     CALL_TIMEOUT,
     DeferredRequest,
@@ -54,7 +54,7 @@ class ShardedWatch(Definition):
 
         @preemptible_passthrough
         def on_poll(me: Any, state: object, request: DeferredRequest, fields: Any) -> object:
-            parked = _Parked(self, Poll._make(fields))
+            parked = _Parked(self, decode_poll(fields))
             if request.server is not None and not _answer(me, state, request, parked):
                 _park(me.role, request, parked)
             return state

@@ -50,6 +50,11 @@ _FEW_BYTES: Final = 1024
 # The number of keys that a sweep visits before other processes run.
 _SWEEP_BATCH: Final = 2000
 
+# Each subscriber that reconnects changes the presence. A failure therefore outlasts such changes
+# for this multiple of its own duration, and for at most this many seconds.
+_FAILURE_FACTOR: Final = 50
+_MAX_FAILURE_TIME: Final = 10.0
+
 # The state of a projection that has no value yet.
 _NEVER = sentinel("_NEVER")
 
@@ -60,6 +65,7 @@ class _Projection:
     Attributes:
         state, names: The inputs of the last evaluation.
         failure: The reply if that evaluation has failed, or None. `value` is then an earlier one.
+        retry_at: The monotonic time before which only another state repeats a failed evaluation.
         data: The serialized value, or None if it has changed since it was last serialized.
         size, growth: The bytes of the value at that time, and those of all later changes.
         steps: The serialized changes that have led to each of the last versions.
@@ -68,7 +74,7 @@ class _Projection:
 
     __slots__ = (
         *("arguments", "data", "is_used", "names", "size", "state", "step_bytes", "steps"),
-        *("failure", "growth", "value", "version"),
+        *("failure", "growth", "retry_at", "value", "version"),
     )
 
     def __init__(self, arguments: tuple[object, ...]) -> None:
@@ -76,12 +82,19 @@ class _Projection:
         self.state: object = _NEVER
         self.names: object = None
         self.failure: Panicked | None = None
+        self.retry_at = 0.0
         self.value: object = None
         self.version: Version = (new_id(), 0)
         self.data: bytes | None = None
         self.size = self.growth = self.step_bytes = 0
         self.steps: deque[bytes] = deque()
         self.is_used = True
+
+    def is_outdated(self, state: object, names: object) -> bool:
+        """Return whether the watch must be evaluated for these inputs."""
+        if self.state is not state:
+            return True
+        return self.names is not names and (self.failure is None or monotonic() >= self.retry_at)
 
     @preemptible_in_callback
     def update(self, me: Process, definition: Definition, state: object, names: object) -> None:
@@ -184,9 +197,7 @@ def answer(
         return Unreadable(f"the key's node cannot read a request for {definition.title}: {error}")
     try:
         # The presence can change while the body is preempted.
-        while not presence.awaited and (
-            projection.state is not state or projection.names is not presence.values
-        ):
+        while not presence.awaited and projection.is_outdated(state, presence.values):
             _evaluate(me, definition, projection, state, presence.values)
         if presence.awaited:
             return None
@@ -218,8 +229,10 @@ def _evaluate(
         projection.update(me, definition, state, names)
         projection.failure = None
     except Exception as failure:
+        failed_after = perf_counter() - started_at
         # The body is deterministic, and each browser that reconnects would repeat the failure.
         projection.failure = Panicked(report(failure), crash_site(failure))
+        projection.retry_at = monotonic() + min(_FAILURE_FACTOR * failed_after, _MAX_FAILURE_TIME)
     finally:
         definition.cost.evaluations += 1
         definition.cost.seconds += perf_counter() - started_at
