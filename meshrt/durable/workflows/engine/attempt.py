@@ -817,7 +817,8 @@ class Attempt:
         instead, so a resumption runs that step with the same idempotency key.
         """
         if failure is not None:
-            data, now = encode_term(_storable(error)), self.now
+            data = encode_term(_storable(error))
+            now = self.now
             self._append(Entry(failure, journal.FAILED, data, now, now))
         self._has_failure = failure is None and repeats_step and self._has_step_result
         yield from self.fail(me, error)

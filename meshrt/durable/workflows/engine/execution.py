@@ -278,7 +278,7 @@ class Execution:
                 failure = over.failure
             tries.begin_next(failure)
             del self._compensations[remaining:]
-            self._children -= {Address(TYPE_PREFIX + name, id_) for name, id_ in tries.children}
+            self._children -= {Address(TYPE_PREFIX + name, id_) for name, id_ in tries.started_runs}
         # Mesh 0.6.0 continued after an `Err`, so a journal may do so.
         if result.__class__ is Err and not (self._replay.is_active or self._is_before_untried):
             yield from self._live.fail_compensation(
@@ -396,7 +396,7 @@ class Execution:
             request.priority = self._record.start.priority
         types = f"{request.parameters} -> {request.result_type}"
         operation = _operation(journal.START, address, types, request.arguments)
-        request.is_retry = self._tries is not None and operation.target in self._tries.children
+        request.is_retry = self._tries is not None and operation.target in self._tries.started_runs
         fields = client.fields_of(address, request)
         return self._request(me, operation, fields, self._reuse(address))
 

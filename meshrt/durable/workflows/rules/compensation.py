@@ -40,11 +40,11 @@ class Tries:
     """The outcomes that a compensation has received in all its tries.
 
     Attributes:
-        children: The runs that the tries have started.
+        started_runs: The runs that the tries have started.
     """
 
     def __init__(self) -> None:
-        self.children: set[Target] = set()
+        self.started_runs: set[Target] = set()
         self._entries: list[Entry] = []
         self._void: set[int] = set()
         self._reusable: dict[Operation, deque[int]] = {}
@@ -58,7 +58,7 @@ class Tries:
     def add(self, operation: Operation, entry: Entry) -> int:
         """Add a new outcome, and return its number."""
         if operation.kind == journal.START and (child := operation.target) is not None:
-            self.children.add(child)
+            self.started_runs.add(child)
         # The journal may have arguments that this build only accepts.
         self._entries.append(entry._replace(operation=operation))
         return len(self._entries) - 1
@@ -86,7 +86,7 @@ class Tries:
         numbers = {use.number for use in causes}
         # A child that has finished would have the same result again.
         finished = {use.entry.operation.target for use in causes if _is_final_await(use)}
-        finished &= self.children
+        finished &= self.started_runs
         numbers |= {use.number for use in self._uses if use.entry.operation.target in finished}
         return Operation(journal.COMPENSATION, digest=_encode(sorted(numbers)))
 
@@ -120,7 +120,7 @@ def _error_in(value: Any) -> Any:
 
 
 def _is_passed_on(value: Any, result: Any) -> bool:
-    # Each outcome is deserialized anew, so identity tells equal errors apart.
+    # Each outcome is deserialized separately, so identity tells equal errors apart.
     return (error := _error_in(value)) is not None and error._0 is result._0
 
 
