@@ -25,6 +25,8 @@ ALLOWED = {
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "durable/schema/defaults.py: id(first)": "a member of a set that is never iterated",
     "durable/schema/defaults.py: id(second)": "a member of a set that is never iterated",
+    "process/behaviours/unread_events.py: id(deque.popleft(mailbox))": "a member of a set",
+    "process/behaviours/unread_events.py: id(message)": "the key of a dict, or a member of a set",
     "process/sockets/batch.py: id(message)": "the key of a dict",
     "sim/events/call_cycles.py: id(awaited)": "the key of a dict",
     "sim/events/call_cycles.py: id(client or request)": "the key of a dict",
