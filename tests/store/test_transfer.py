@@ -158,8 +158,8 @@ def test_import_refuses_a_changed_file_and_leaves_nothing(
     cases = [
         (b"", "the input is empty"),
         (b"\x1f\x8b\x08", "line 1: this is not the start"),
-        (data.replace(b'"version":3', b'"version":4'), "line 1: a newer version of Mesh"),
-        (edited(b'"version":3', b'"version":3.0'), "line 1: the header is invalid"),
+        (data.replace(b'"version":4', b'"version":5'), "line 1: a newer version of Mesh"),
+        (edited(b'"version":4', b'"version":4.0'), "line 1: the header is invalid"),
         (edited(b'_id":4', b'_id":"9223372036854775807"'), "line 1: the header is invalid"),
         (edited(b'_id":4', b'_id":2'), "exceeds `last_message_id`"),
         (b"".join(lines[:-1]), f"line {last}: the file is truncated"),

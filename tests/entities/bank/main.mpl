@@ -120,10 +120,10 @@ end
   # `poisoned` also gets a cast that kills its node.
   cast Broadcast(prefix :: String, keys :: Int, poisoned :: Int) do |total|
     for n in 0..keys do
+      Counter.increase("${prefix}${n}")
       if n == poisoned do
         Counter.crash("${prefix}${n}")
       end
-      Counter.increase("${prefix}${n}")
     end
     total
   end

@@ -18,7 +18,7 @@ from tests.entities.history import Account, History
 
 # An evicted member puts its row back, and continues as if nothing had happened.
 _NO_FENCE = """
-INSERT INTO _mesh_store_members VALUES ($1, $2, $3, $4, $5, $6, 1, $7, $8, '')
+INSERT INTO _mesh_store_members VALUES ($1, $2, $3, $4, $5, $6, 1, $7, $8, '', 1)
 ON CONFLICT (id) DO UPDATE SET leaving = $4, seq = $5 WHERE seq < $5 RETURNING 1"""
 
 _seen: set[str] = set()

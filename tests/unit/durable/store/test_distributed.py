@@ -373,7 +373,7 @@ def test_read_of_large_rows_buffers_only_its_result(cockroach: str) -> None:
         # These casts exceed the server's 100 MiB of temporary storage.
         for start in range(0, 120, 30):
             await node.store.write(
-                f"""INSERT INTO _mesh_store_messages ({tables.MESSAGE_COLUMNS}, id)
+                f"""INSERT INTO _mesh_store_messages ({tables.OPERATOR_COLUMNS}, id)
                 SELECT 'Cart', 'k', '{SHARD}', 0, NULL, '', '', repeat('x', 1000000)::bytea,
                     0, 0, 0, 0, '', n FROM generate_series($1, $1 + 29) AS numbers (n)""",
                 start,

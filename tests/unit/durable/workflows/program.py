@@ -359,7 +359,7 @@ class Program(VirtualRuntime):
         types = ", ".join(f'"{workflow.type}"' for workflow in workflows)
         sql = """
             INSERT INTO _mesh_store_members
-            SELECT ?, 'peer', ?, ?, 1, age, life, '[]', '[]', schema_digest
+            SELECT ?, 'peer', ?, ?, 1, age, life, '[]', '[]', schema_digest, schema_7
             FROM _mesh_store_members LIMIT 1"""
         self.sql(sql, id, f"[{types}]", is_leaving)
         self.wait(300)
