@@ -543,19 +543,19 @@ def pages_in_a_pause() -> Script:
     return script
 
 
-def _stop_until_the_first_move() -> Script:
-    """Return a script in which a host stops, and its first keys are on the network."""
+def _stop_until_the_first_move(source: str, target: str) -> Script:
+    """Return a script in which `a` stops, and a link is cut as its first keys leave for `b`."""
     script = _cluster("ab", "x", "watch")
     script.send("x", _each("slow", 100) + _each() + _publications(20, 10))
     script.sleep(50)
+    script.do("cut_at_move", source, target)
     script.remove("stop", "a")
     script.await_move(1000)
     return script
 
 
 def _reset_with_held_data(source: str, target: str) -> Script:
-    script = _stop_until_the_first_move()
-    script.do("cut", source, target)
+    script = _stop_until_the_first_move(source, target)
     script.sleep(100)
     script.do("reset", "a", "b")
     script.do("heal")
@@ -575,10 +575,10 @@ def reset_before_the_confirmation_arrives() -> Script:
 
 def crash_before_the_confirmation_arrives() -> Script:
     """The sender restores its keys without the requests that have run, and a new host gets them."""
-    script = _stop_until_the_first_move()
-    script.do("cut", "b", "a")
+    script = _stop_until_the_first_move("b", "a")
     script.start("c")
     script.sleep(100)
+    script.do("reset", "a", "b")
     script.remove("crash", "b")
     script.do("heal")
     script.census()

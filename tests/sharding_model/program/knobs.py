@@ -21,6 +21,20 @@ def is_moving() -> bool:
     return any(host.region.sent for hosts in machines for host in hosts)
 
 
+def cut_at_move(source: str, target: str) -> None:
+    """Hold the data from `source` to `target` from the moment in which the next slot leaves."""
+    from meshrt.cluster.sharding.protocol.region import Region
+
+    take_slot = Region.take_slot
+
+    def cut_and_take_slot(region, key):
+        Region.take_slot = take_slot
+        sys.modules["meshrt.sim.faults.actions"].cut(source, target)
+        return take_slot(region, key)
+
+    Region.take_slot = cut_and_take_slot
+
+
 def trim_trace() -> None:
     """Remove the events that the model does not read, because saving them takes long."""
     trace = sys.modules["meshrt.sim.kernel"].sim.trace

@@ -20,6 +20,8 @@ end deriving(Json)
 
 @python("knobs.is_moving") fn is_moving() -> Bool
 
+@python("knobs.cut_at_move") fn cut_at_move(source :: String, target :: String) -> ()
+
 @python("knobs.trim_trace") fn trim_trace() -> ()
 
 fn build(number :: Int) = case number do
@@ -91,6 +93,7 @@ fn perform(step :: Step) do
     "resume" -> Sim.resume(name)
     "partition" -> Sim.partition(step.names)
     "cut" -> Sim.cut(step.names.get(0), step.names.get(1))
+    "cut_at_move" -> cut_at_move(step.names.get(0), step.names.get(1))
     "reset" -> Sim.reset(step.names.get(0), step.names.get(1))
     "heal" -> Sim.heal()
     "await_members" -> wait_until("all connect", 60000, 250, fn -> is_connected(step.number) end)
