@@ -11,7 +11,7 @@ from meshrt.sim import fault_window, outages, patches
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import Panic
-lazy from meshrt.process.behaviours.call_failure import CallFailed
+lazy from meshrt.values.failure import Failure
 
 ALLOWED: Final[list[str]] = []
 """The arguments of `Sim.allow_panic`."""
@@ -63,7 +63,9 @@ def examine_panic(failure: BaseException) -> None:
     sim.record(sim.running.name, "panic", message)
     # A call with a crash site failed because of a panic that has already been examined.
     is_expected = isinstance(failure, CallFailed) and (
-        failure.crash_site or failure.by_shutdown or _follows_from_fault(failure)
+        failure.crash_site
+        or failure.by_shutdown
+        or _follows_from_fault(failure.failure, is_entity=bool(failure.target))
     )
     # A supervisor may be the program's way to deal with an unreachable database.
     is_expected = is_expected or (
@@ -74,7 +76,7 @@ def examine_panic(failure: BaseException) -> None:
         fail_with(failure)
 
 
-def _follows_from_fault(failure: CallFailed) -> bool:
+def _follows_from_fault(failure: Failure, *, is_entity: bool) -> bool:
     """Return whether a fault may have failed this call of the running process."""
     from meshrt.process.api import scheduler
 
@@ -82,9 +84,9 @@ def _follows_from_fault(failure: CallFailed) -> bool:
         return False
     # A call may time out long after the fault that has lost its reply.
     start = sim.now
-    if timeout := _TIMEOUT.search(failure.message):
+    if timeout := _TIMEOUT.search(failure.text):
         start -= int(timeout[1]) / 1000 + _TIMEOUT_SLACK
-    elif failure.target:
+    elif is_entity:
         start = ENTITY_CALL_STARTS.get(scheduler.running, start)
     is_deadlocked = scheduler.running in IN_CYCLE
     return not is_deadlocked and fault_window.was_open_since(start)
