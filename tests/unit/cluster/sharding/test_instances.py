@@ -101,6 +101,9 @@ def test_sample_whose_upgrade_hangs_fails_the_trial(
         host = tally.host
         older = replace(host.sharded, state_type="String")
         data = images.encode_image(host.node.terms, older, images.Image("9", [], 0))
+        host.trial._is_program_ready = True
+        host.trial.update_level()
+        assert host.agreement.is_ready
         samples.check_sample(host, 1, data)
         host.trial.update_level()
         assert not (host.agreement.is_ready or host.trial.has_failed)
