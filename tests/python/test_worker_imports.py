@@ -157,7 +157,7 @@ def test_setup_runs_in_builds_tests_and_hosts(tmp_path: Path) -> None:
     (tmp_path / "mail.test.mpl").write_text(test)
     assert python(tmp_path, "-m", "meshc", "test").returncode == 0
     python(tmp_path, "-m", "meshc", "build", ".", "-o", "built")
-    assert python(tmp_path, "built").stdout == "1 1\n"
+    assert python(tmp_path, "built", MESH_STORE_DIR=".mesh").stdout == "1 1\n"
     (tmp_path / "mail.mpl").write_text(SEND.replace('")', '", :thread)'))
     test = 'import Mail\ntest("mail") do\nSim.run(1, fn -> assert(Mail.mail() > 0) end)\nend'
     (tmp_path / "mail.test.mpl").write_text(test)

@@ -119,7 +119,7 @@ def test_meshc_run_shows_message_and_state_by_default(tmp_path: Path) -> None:
 def test_built_program_shows_values_only_on_request(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(SOURCE)
     forking.run([*forking.MESHC, "build", ".", "-o", "shop"], cwd=tmp_path, check=True)
-    reports = run(["./shop"], tmp_path)
+    reports = run(["./shop"], tmp_path, MESH_STORE_DIR=".mesh")
     assert "private" not in reports
     assert "  message: Tuple\n  state: own = Cart, seen = Map\n" in reports
     assert "  message: Till.sell(…), from PID\n  state: Map\n" in reports
