@@ -26,6 +26,8 @@ from meshrt.cluster.wire.codec import MessageCodec
 from meshrt.cluster.wire.framing import FrameWriter
 from meshrt.cluster.wire.messages import Call, ClientRequest, Message, Request, Send
 from meshrt.durable.entities.rules import protocol
+from meshrt.durable.workflows.rules.positional import Positional
+from meshrt.durable.workflows.rules.record import Record
 from meshrt.durable.workflows.rules.requests import StartRun
 from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
 
@@ -52,6 +54,11 @@ def extended(value: Any, note: Note = len) -> Any:
 
 def _later(items: tuple[Any, ...]) -> tuple[Any, ...]:
     return *items, LATER
+
+
+def _later_positional(cls: type[Positional], term: object) -> object:
+    """Extend a term that omits its trailing defaults."""
+    return replace(cls.from_term(term), unknown_fields=(LATER,)).to_term()
 
 
 def _with_later_terms(message: Message, note: Note) -> Message:
@@ -104,9 +111,8 @@ def _client_arguments(request: ClientRequest) -> tuple[Any, ...]:
             return _later(name), *rest
         case "workflow.change", type_, run, handler, data, id_:
             term = decode_term(data)
-            if handler == StartRun.TAG:
-                term = replace(StartRun.from_term(term), unknown_fields=(LATER,)).to_term()
-            return type_, run, handler, encode_term(_later(term)), id_
+            term = _later_positional(StartRun, term) if handler == StartRun.TAG else _later(term)
+            return type_, run, handler, encode_term(term), id_
         case "schedule.change", name, handler, data:
             return name, handler, encode_term(_later(decode_term(data)))
     return request.args
@@ -116,12 +122,14 @@ def _later_reply(operation: str, data: bytes) -> bytes:
     match operation, decode_term(data):
         case "workflow.list", (tuple(runs), after):
             return encode_term((tuple(map(_later, runs)), after, LATER))
+        case "workflow.list", counted:
+            return encode_term(_later(counted))
         case "schedule.list", rows:
             return encode_term(tuple(map(_later, rows)))
         case "workflow.stream", (state, error, type_, rows, offset):
             return encode_term((state, error, type_, tuple(map(_later, rows)), offset, LATER))
         case _, term:
-            return encode_term(_later(term))
+            return encode_term(_later_positional(Record, term))
 
 
 @contextmanager
