@@ -221,7 +221,7 @@ def test_gateway_rejects_invalid_options(
 
 
 def test_failures_say_whether_the_request_can_have_run(rooms: Any) -> None:
-    with pytest.raises(CallInDoubt, match="division by zero"):
+    with pytest.raises(CallRejected, match="division by zero"):
         rooms.Room.divide("failing", 0)
     with pytest.raises(CallInDoubt, match=r"Room\.hold timed out after 50 ms"):
         rooms.Room.hold("failing", 0, 300, timeout=50)
@@ -355,7 +355,7 @@ def test_call_command_takes_the_key_first(
         ("Room.read shell --name red", 2, "--name does not apply to the sharded call"),
         ("Room.monitor shell", 2, "no handler"),
         ("Attic.store shell 1", 1, "no connected node hosts Attic"),
-        ("Room.divide shell 0", 4, "division by zero"),
+        ("Room.divide shell 0", 1, "division by zero"),
     ):
         assert main(["call", *line.split()]) == status, line
         assert printed in "".join(capsys.readouterr()), line

@@ -23,8 +23,8 @@ from meshrt.durable.store.interface import encode_key
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Record
 from meshrt.python import (
     AuthenticationFailed,
+    CallRejected,
     IncompatibleBuild,
-    MeshPanic,
     NotConnected,
     PermissionDenied,
     connect,
@@ -249,7 +249,7 @@ def test_large_message_fails_alone_or_closes_the_connection(
     client: Connect, node: BankNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     app = client("Group")
-    with pytest.raises(MeshPanic, match=f"not sent: .* limit of {MAX_TOKEN_MESSAGE}"):
+    with pytest.raises(CallRejected, match=f"exceeds the limit of {MAX_TOKEN_MESSAGE}"):
         app.audit().publish("x" * MAX_TOKEN_MESSAGE)
     monkeypatch.setattr(
         "meshrt.cluster.clients.client.target.MAX_TOKEN_MESSAGE", 2 * MAX_TOKEN_MESSAGE

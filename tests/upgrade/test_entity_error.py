@@ -41,7 +41,7 @@ def run(source: str, store: Store, directory: Path) -> CompletedProcess[str]:
 
 def test_declared_type_opens_the_stored_values_and_replays(store: Store, tmp_path: Path) -> None:
     (declarations,) = re.findall(
-        r'```mesh\n(@stored\("EntityError"\).*?)```', CHANGELOG.read_text(), re.DOTALL
+        r'```mesh\n(@stored\("EntityError"\).*?)fn main', CHANGELOG.read_text(), re.DOTALL
     )
     done = run(OLD_SOURCE.replace("Entity.attempt", "attempt") + declarations, store, tmp_path)
     assert (done.stdout, done.returncode) == (FINISHED, 0), done.stderr
