@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from itertools import pairwise
 from math import inf
 
-from tests.sharding_model.facts import KEYS_FOR_EACH_HOST, Facts
-from tests.sharding_model.history import Life, Node
+from tests.sharding_model.facts import KEYS_FOR_EACH_HOST, PROMPT, Facts
+from tests.sharding_model.history import Life, Node, Request
 
 
 def violations(facts: Facts) -> Iterator[str]:
@@ -23,12 +23,22 @@ def violations(facts: Facts) -> Iterator[str]:
     for request in facts.requests:
         if "is blocked" in request.error and not may_be_blocked(facts, request.key):
             yield f"blocked: {request} was refused, although the key could have run"
+        elif _is_lost_cast(facts, request, desks):
+            yield f"lost request: {request}, although its key has continued"
     hosts = [node for node in facts.nodes if node.is_host and node.exited > facts.phase.end]
     for life in facts.hidden:
         if not any(_may_fail(facts, node, other) for node in hosts for other in facts.hidden):
             yield f"blocked: {life} still is at {facts.phase.census}"
     for node in facts.nodes:
         yield from _check_readiness(facts, node, hosts, desks)
+
+
+def _is_lost_cast(facts: Facts, request: Request, desks: list[Life]) -> bool:
+    """Return whether a cast has never run, although a blocked key would have kept it."""
+    if request.is_call or request.runs or not (facts.is_calm and facts.is_attached(request)):
+        return False
+    turns = (turn for life in desks if life.key == request.key for turn in life.turns)
+    return any(turn.time > request.time + PROMPT for turn in turns)
 
 
 def may_be_blocked(facts: Facts, key: str) -> bool:

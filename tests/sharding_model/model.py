@@ -446,7 +446,7 @@ class _PhaseRules(Facts):
             return
         for request in self.requests:
             is_late = request.runs and request.runs[0].time > request.time + limit
-            is_excused = request.node in outsiders
+            is_excused = request.node in outsiders or builds.may_be_blocked(self, request.key)
             if is_late and not (is_excused or self._is_behind_slow_handler(request)):
                 yield f"delay: {request} ran only at {request.runs[0].time}"
         if self.is_calm and not any(each.ms > 300 for each in self.requests):

@@ -315,6 +315,12 @@ def test_correct_history_is_accepted(phase: str) -> None:
             "6 x failure s 1 is blocked",
             "blocked",
         ),
+        (
+            "builds",
+            "11 test census",
+            "10 x issue t 0 desk0 false plain 0; 11 test census",
+            "lost request",
+        ),
         ("builds", "6 a run", "6 d run", "continuity"),
         ("builds", "7 a member", "7 d member", "readiness"),
         ("builds", "14 e health true", "14 e health false", "readiness"),
