@@ -8,6 +8,9 @@ The table is in the application's database, which need not be the store's. Only 
 whether a step can run again, so a purge asks it twice, a day apart, before it deletes a row. That
 day covers a failover of the store. An attempt therefore trusts a missing row only if its step was
 pending a few hours ago.
+
+A step of a compensation can run again until its run has finished. The column `attempt` of its row
+therefore starts with `StepKey.run_key` and a space, and a purge asks about that key.
 """
 
 from collections.abc import Callable, Collection, Generator, Sequence
@@ -57,7 +60,7 @@ _RECORD: Final = """
 UPDATE _mesh_step_results SET result = $3 WHERE step = $1 AND attempt = $2 AND result = ''
 RETURNING step"""
 _DUE: Final = f"""
-SELECT step, is_over FROM _mesh_step_results WHERE store = $1 AND due <= $2
+SELECT step, is_over, attempt FROM _mesh_step_results WHERE store = $1 AND due <= $2
 ORDER BY due LIMIT {_PURGE_PAGE}"""
 _POSTPONE: Final = "UPDATE _mesh_step_results SET due = $1, is_over = $2"
 _DELETE: Final = "DELETE FROM _mesh_step_results"
@@ -91,17 +94,23 @@ class Undecided(Panic):
 
 
 def run_once(
-    database: Database, key: StepKey, body: Callable[[], Steps[str]], find_pending: FindPending
+    database: Database,
+    key: StepKey,
+    body: Callable[[], Steps[str]],
+    find_pending: FindPending,
+    repetition: int = 0,
 ) -> Steps[str]:
     """Return the recorded result of the step, or else commit `body` together with its result.
 
     `body` returns a string that is not empty. Its exceptions roll back, and are raised again.
+    Each `repetition` of a failed transaction has a row of its own.
 
     Raises:
         KeyRefused: The step has misused its key. The caller must block the run.
         Undecided: A statement outside of `body` has failed.
     """
-    step = key.read()
+    step = f"{key.read()}-{repetition}" if repetition else key.read()
+    attempt = f"{key.run_key} {key.attempt}" if key.run_key else key.attempt
     pending_at = key.started
     has_claimed = False
     creation = ""
@@ -110,7 +119,7 @@ def run_once(
     def work() -> Steps[str]:
         nonlocal has_claimed, is_in_body
         # A step that no workflow has called is never repeated.
-        recorded = (yield from _claim(database, key)) if key.store else None
+        recorded = (yield from _claim(database, key.store, step, attempt)) if key.store else None
         has_claimed = True
         if recorded is not None:
             return recorded
@@ -124,13 +133,13 @@ def run_once(
         finally:
             IN_TRANSACTION.discard(key)
         is_in_body = False
-        if key.store and not (yield from database.query(_RECORD, step, key.attempt, result)):
+        if key.store and not (yield from database.query(_RECORD, step, attempt, result)):
             raise KeyRefused(_ENDED_EARLY)
         return result
 
     try:
         if key.store and (now := wall_clock.now()) - pending_at > _MAX_AGE:
-            if not (yield from find_pending([step])):
+            if not (yield from find_pending([key.run_key or step])):
                 raise Undecided(_STALLED)
             pending_at = now
         try:
@@ -155,20 +164,20 @@ def run_once(
     return result
 
 
-def _claim(database: Database, key: StepKey) -> Steps[str | None]:
+def _claim(database: Database, store: str, step: str, attempt: str) -> Steps[str | None]:
     """Insert the key and return None, or return the result that another attempt has committed."""
     due = wall_clock.now() + _INTERVAL
-    if (yield from database.query(_CLAIM, key.text, key.store, key.attempt, due)):
+    if (yield from database.query(_CLAIM, step, store, attempt, due)):
         return None
-    ((attempt, result),) = yield from database.query(_READ, key.text)
+    ((previous, result),) = yield from database.query(_READ, step)
     if not result:
         raise KeyRefused(
             f"{_ENDED_EARLY}, repair the data, and delete the row of `_mesh_step_results` whose "
-            f"`step` is {key.text}"
+            f"`step` is {step}"
         )
-    if attempt == key.attempt:
+    if previous == attempt:
         raise KeyRefused(_SECOND_TRANSACTION)
-    yield from database.query(_TAKE_OVER, key.text, key.attempt)
+    yield from database.query(_TAKE_OVER, step, attempt)
     return str(result)
 
 
@@ -193,8 +202,10 @@ def _purge(database: Database, store: str, find_pending: FindPending) -> Steps[N
     rows = yield from database.transact(partial(database.query, _DUE, store, now))
     if not rows:
         return
-    pending = yield from find_pending([step for step, _ in rows])
-    finished = {step: int(is_over) for step, is_over in rows if step not in pending}
+    keys = {step: attempt.rpartition(" ")[0] or step for step, _, attempt in rows}
+    pending_keys = yield from find_pending([*keys.values()])
+    pending = {step for step, key in keys.items() if key in pending_keys}
+    finished = {step: int(is_over) for step, is_over, _ in rows if step not in pending}
 
     def change(sql: str, steps: list[str], *parameters: object) -> Steps[None]:
         if steps:

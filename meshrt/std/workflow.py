@@ -353,7 +353,8 @@ def on_failure(function: Callable[..., Any]) -> None:
     effects belong in steps. Only the body of a workflow can call this function.
 
     A compensation that panics or returns `Err` blocks the run before the remaining ones.
-    `Workflow.resume` then performs the operation that has failed again.
+    `Workflow.resume` then performs the operation that has failed again. A step keeps its
+    idempotency key, and repeats only those of its calls with an `id:` that have returned `Err`.
 
     Example: Workflow.on_failure(fn -> charge(-450) end)
     """
@@ -444,7 +445,8 @@ def transaction(me: Process, pool: Any, function: Callable[..., Any]) -> Generat
     The transaction records the result under the step's idempotency key, and a later attempt returns
     that without calling the function. An `Err` or a panic rolls back the function's changes. A lost
     connection, a deadlock or a failed commit fails the attempt, so the step is retried. Only a step
-    can call this function, and only once for each database.
+    can call this function, and only once for each database. If a compensation is resumed after it
+    has failed in this step, a recorded `Err` does not count, and the function runs again.
 
     Example: Workflow.transaction(pool, fn tx -> Pg.execute(tx, "DELETE FROM beds", []) end)?
     """

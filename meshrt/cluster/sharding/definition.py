@@ -41,6 +41,7 @@ from meshrt.cluster.sharding.services import NO_KEY, SERVICES, Sharded, StateFun
 from meshrt.cluster.sharding.watches import ShardedWatch
 from meshrt.cluster.watches.definition import Watch
 from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.running_step import RUNNING_STEPS, send_with_id
 from meshrt.process.behaviours.service import (
     CALL_OBSERVERS,
     CALL_TIMEOUT,
@@ -345,8 +346,14 @@ def request_key(
         return (yield from pid.deliver(me, name, arguments, ms))
     if not handler.replies:
         return client(key, *arguments, id=id, after=after)
-    invoke = _invocation(name, arguments, id, None)
-    return (yield from program_driver().router.call(me, name[0], key, invoke, name, limit))
+
+    def send(id_: str | None) -> Generator[Any, Any, Any]:
+        invoke = _invocation(name, arguments, id_, None)
+        return program_driver().router.call(me, name[0], key, invoke, name, limit)
+
+    if id is None or me not in RUNNING_STEPS:
+        return (yield from send(id))
+    return (yield from send_with_id(me, send, id))
 
 
 def _invocation(

@@ -13,6 +13,7 @@ place. A failed call raises `CallFailed`.
 
 import time
 from collections.abc import Callable, Generator, Mapping
+from functools import partial
 from typing import Any, Final
 
 from meshrt.cluster.clients.client.current import Client, current_client, exchange
@@ -45,6 +46,7 @@ from meshrt.durable.store.interface import (
     key_prefix,
 )
 from meshrt.durable.store.shards import shard_of
+from meshrt.process.behaviours.running_step import RUNNING_STEPS, send_with_id
 from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
@@ -153,7 +155,12 @@ class EntityType(Behaviour):
             id: str | None = None,
             timeout: float | None = None,
         ) -> Generator[Any, Any, Any]:
-            return self._request(me, key, name, types, arguments, id, None, timeout)
+            if id is None or me not in RUNNING_STEPS:
+                return self._request(me, key, name, types, arguments, id, None, timeout)
+            send = partial(
+                self._request, me, key, name, types, arguments, delay=None, timeout=timeout
+            )
+            return send_with_id(me, send, id)
 
         return client
 

@@ -268,6 +268,9 @@ class Retry(NamedTuple):
 STEP_UID: Final = "[0-9a-f]{32}(?=-[0-9](?![0-9a-f]{31}))"
 """The pattern of a run's `uid` in a text that contains the idempotency key of a step."""
 
+RUN_KEY_SUFFIX: Final = "-0"
+"""The text after a `uid` in the key of a whole run. No step has it, as position 0 is the input."""
+
 BODY_ID_PREFIX: Final = b"\xff"
 """The start of the ids that a workflow's body generates. It is not UTF-8, so no other id has it."""
 
@@ -281,7 +284,8 @@ class RequestRow(NamedTuple):
         expiry: `NEVER` for a row that is *retained* until a commit releases it. The store replaces
             any other value with the time `ID_LIFETIME` after the commit, by its own clock.
         holder: The idempotency key of the step that has made the request, or "". The row does not
-            expire while that step can run again. Without a holder, a key within `id` counts.
+            expire while that step can run again. Without a holder, a key within `id` counts. In a
+            compensation, the key of the run follows, which holds the row while the run is stored.
     """
 
     type: str

@@ -7,10 +7,10 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.behaviours.job import STEPS, wait
-from meshrt.process.behaviours.step_key import StepKey
+from meshrt.process.behaviours.step_key import StepKey, repeated_id
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, ExitSignal, Reason
-from meshrt.values import Ok
+from meshrt.values import Err, Ok
 
 # The shortest extension of a timeout, in milliseconds.
 _MIN_EXTENSION: Final = 10
@@ -163,3 +163,20 @@ def step_of(process: Process) -> RunningStep | None:
     """Return the step that `process` executes, or that has started it as a job."""
     step = RUNNING_STEPS.get(process)
     return None if step is None or step.workers.is_over else step
+
+
+def send_with_id(
+    me: Process, send: Callable[[str], Generator[Any, Any, Any]], id_: str
+) -> Generator[Any, Any, Any]:
+    """Return the reply to `send(id_)`, but skip the `Err` replies of a compensation's failed tries.
+
+    Each repetition of the step adds one id to a fixed sequence, and the request stops at the first
+    reply that is not `Err`. A request that has succeeded is therefore never handled again.
+    """
+    reply = yield from send(id_)
+    if (step := step_of(me)) is not None:
+        for repetition in range(1, step.key.repetitions + 1):
+            if reply.__class__ is not Err:
+                break
+            reply = yield from send(repeated_id(id_, repetition))
+    return reply

@@ -138,6 +138,7 @@ async def check_request_is_held_while_its_step_is_pending(nodes: Nodes) -> None:
     node = await nodes.join(1)
     uid = "12ab" * 8
     held = [request(b"\0")._replace(holder=f"{uid}-2"), request(f"é{'0' * 32}-{uid}-2x".encode())]
+    held.append(request("ü".encode())._replace(holder=f"{uid}-1 {uid}-0"))
     others = [
         request(b"passed")._replace(holder=f"{uid}-1"),
         request(b"\xff" + f"{uid}-2".encode()),
@@ -147,10 +148,10 @@ async def check_request_is_held_while_its_step_is_pending(nodes: Nodes) -> None:
     await node.apply(requests=[request(b"\0")])
     await expire(node.store, *ids)
     found = await node.store.load([], [("Cart", b"k", id) for id in ids])
-    expect([row.id for row in found.requests], ids[:2])
+    expect([row.id for row in found.requests], ids[:3])
     await node.apply(purge=0)
     select = "SELECT id, expiry > 1 FROM _mesh_store_requests ORDER BY id"
-    expect(await node.store.select(select), [(id, True) for id in ids[:2]])
+    expect(await node.store.select(select), [(id, True) for id in ids[:3]])
     await node.apply(cleared=[("Cart", b"k")])
     await expire(node.store, *ids)
     await node.apply(purge=0)

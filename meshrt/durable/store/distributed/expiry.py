@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from meshrt.durable.store import tables
 from meshrt.durable.store.distributed.schema import IN_ANY_BUCKET
 from meshrt.durable.store.distributed.statements import NOW
-from meshrt.durable.store.interface import BODY_ID_PREFIX, STEP_UID, Commit
+from meshrt.durable.store.interface import BODY_ID_PREFIX, RUN_KEY_SUFFIX, STEP_UID, Commit
 from meshrt.durable.store.statements import Parameters, Row, via
 from meshrt.durable.store.tables import SqlStore
 
@@ -66,4 +66,7 @@ async def are_held(store: SqlStore, requests: Sequence[tuple[bytes, str]]) -> li
     if wanted := sorted(set(uids) - {""}):
         rows = await store.select(_LAST_POSITIONS.format(Parameters().add(*wanted)), *wanted)
         pending = {uid: f"{uid}-{position + 1}" for uid, position in rows}
-    return [uid in pending and pending[uid] in text for uid, text in zip(uids, texts, strict=True)]
+    return [
+        uid in pending and (pending[uid] in text or uid + RUN_KEY_SUFFIX in text)
+        for uid, text in zip(uids, texts, strict=True)
+    ]

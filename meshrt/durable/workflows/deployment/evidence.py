@@ -17,6 +17,7 @@ from meshrt.durable.schema.model import Schema
 from meshrt.durable.store.interface import (
     BODY_ID_PREFIX,
     NEVER,
+    RUN_KEY_SUFFIX,
     STEP_UID,
     TAG_PREFIX,
     JournalRow,
@@ -131,7 +132,11 @@ async def _awaited_replies(
     uids = {row: uid[0] for row, text in texts.items() if (uid := re.search(STEP_UID, text))}
     spans = await _continuing(store, build, {*uids.values()})
     keys = {span.stream: f"{span.stream}-{span.stop}" for span in spans}
-    pending = [row for row, uid in uids.items() if uid in keys and keys[uid] in texts[row]]
+    pending = [
+        row
+        for row, uid in uids.items()
+        if uid in keys and (keys[uid] in texts[row] or uid + RUN_KEY_SUFFIX in texts[row])
+    ]
     # An `id:` that a body has chosen does not name its run.
     return pending + [
         row for row in rows if row.expiry == NEVER and not row.id.startswith(BODY_ID_PREFIX)

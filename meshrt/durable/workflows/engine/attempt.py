@@ -22,7 +22,13 @@ from meshrt.durable.entities.interface.leases import (
     start_while_member,
 )
 from meshrt.durable.entities.interface.runtime import Call, CallFailed, CallFields, Driver
-from meshrt.durable.store.interface import BODY_ID_PREFIX, JournalRange, decode_key, encode_key
+from meshrt.durable.store.interface import (
+    BODY_ID_PREFIX,
+    RUN_KEY_SUFFIX,
+    JournalRange,
+    decode_key,
+    encode_key,
+)
 from meshrt.durable.store.queries import run_index
 from meshrt.durable.workflows import client, hosts
 from meshrt.durable.workflows.client import Stopped
@@ -47,6 +53,7 @@ from meshrt.durable.workflows.rules.commands import (
     Progress,
     Verdict,
 )
+from meshrt.durable.workflows.rules.compensation import FIRST_CALL, Repetition
 from meshrt.durable.workflows.rules.controls import PAUSE, control_name
 from meshrt.durable.workflows.rules.journal import Entry, Operation, Outcome, serialize_value
 from meshrt.durable.workflows.rules.lifecycle import REUSED_CHILD_ID
@@ -166,13 +173,14 @@ class Attempt:
         self.path = 0
         self.belated: tuple[str, ...] = ()
         self.last_step: Step | None = None
+        self._repetition = FIRST_CALL
         self.step_process: Process | None = None
         # The outcomes since the last advance, as in `Progress`.
         self._entries: list[bytes] = []
         self._size = 0
         self._signal: commands.ReceivedSignal | None = None
         self._request: commands.AnsweredRequest | None = None
-        self._has_failure = self._has_step_result = False
+        self._has_failure = False
         # The record's description of the pending operation.
         self._reached = 0
         self._failures = _NO_FAILURES
@@ -278,7 +286,7 @@ class Attempt:
         self._entries = []
         self._size = 0
         self._signal = self._request = None
-        self._has_failure = self._has_step_result = False
+        self._has_failure = False
 
     def _decide(self, me: Process, command: Command) -> Generator[Any, Any, Verdict]:
         """Advance until the run is not suspended any more."""
@@ -327,7 +335,6 @@ class Attempt:
         self._entries.append(data)
         self._size += len(data)
         self._has_failure |= entry.outcome == journal.FAILED
-        self._has_step_result |= entry.operation.kind == journal.STEP
         return entry
 
     def _conclude(
@@ -419,10 +426,16 @@ class Attempt:
     # Steps.
 
     def step(
-        self, me: Process, operation: Operation, step: Step, arguments: tuple[object, ...]
+        self,
+        me: Process,
+        operation: Operation,
+        step: Step,
+        arguments: tuple[object, ...],
+        repetition: Repetition,
     ) -> Operating:
         """Run a step until it has returned or has used up its retries. Raises `Blocked`."""
         self.last_step = step
+        self._repetition = repetition
         while (yield from self._begin(me, operation, step, arguments)):
             outcome = yield from self._run_step(me, step, arguments)
             if self._emitter.is_used_by_step:
@@ -527,12 +540,19 @@ class Attempt:
         self._started_steps += 1
         attempt = f"{self._fence.member}-{self._fence.attempt}-{self._started_steps}"
         number = self._failures.attempts + 1
-        text = f"{record.uid}-{self._position}"
-        key = StepKey(text, store=self._driver.store_id, attempt=attempt, started=self.now)
+        position = self._repetition.position or self._position
+        key = StepKey(
+            f"{record.uid}-{position}",
+            store=self._driver.store_id,
+            attempt=attempt,
+            started=self.now,
+            run_key=record.uid + RUN_KEY_SUFFIX if self.is_compensating else "",
+            repetitions=self._repetition.number,
+        )
         context = StepContext(self._address, key, number)
         context.workers.is_alone = self._failures.isolated_position == self._position
         if not step.policy.may_run_forever:
-            context.holder = key.text
+            context.holder = f"{key.text} {key.run_key}".rstrip()
             context.emitter = self._emitter
             context.starter = Parent(*self._address, record.uid, record.base)
         return context
@@ -809,18 +829,17 @@ class Attempt:
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 
     def fail_compensation(
-        self, me: Process, error: str, failure: Operation | None, *, repeats_step: bool
+        self, me: Process, error: str, failure: Operation | None
     ) -> Generator[Any, Any]:
         """Block the run, because a compensation has returned `Err`. Raises `Stopped`.
 
-        The journal records `failure`. With `repeats_step`, it drops the outcome of the last step
-        instead, so a resumption runs that step with the same idempotency key.
+        The journal keeps all outcomes, and records `failure` after them.
         """
         if failure is not None:
             data = encode_term(_storable(error))
             now = self.now
             self._append(Entry(failure, journal.FAILED, data, now, now))
-        self._has_failure = failure is None and repeats_step and self._has_step_result
+        self._has_failure = False
         yield from self.fail(me, error)
 
     def note(self, me: Process, error: str) -> Generator[Any, Any]:

@@ -23,7 +23,7 @@ from meshrt.durable.workflows.engine.emitter import serialize_event
 from meshrt.durable.workflows.engine.instrument import INSTRUMENTS
 from meshrt.durable.workflows.registry import Step, TailCall, Workflow
 from meshrt.durable.workflows.rules import journal
-from meshrt.durable.workflows.rules.compensation import Tries
+from meshrt.durable.workflows.rules.compensation import FIRST_CALL, Repetition, Tries
 from meshrt.durable.workflows.rules.journal import (
     Entry,
     Mismatch,
@@ -37,6 +37,7 @@ from meshrt.durable.workflows.rules.named_schedule import RemoveSchedule, SetSch
 from meshrt.durable.workflows.rules.positional import decode_part
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX, Address, Parent, Record
 from meshrt.durable.workflows.rules.requests import CancelRun, SignalRun, StartRun
+from meshrt.process.behaviours.step_key import repeated_id
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -132,6 +133,8 @@ class Execution:
         self._is_compensating = self._has_compensated = False
         # The outcomes of the running compensation.
         self._tries: Tries | None = None
+        # The position of the entry that `_take` has returned last.
+        self._last_position = 0
         # The runs that this journal has cancelled since the last effect of a compensation.
         self._cancelled: list[Address] = []
         self._children: set[Address] = set()
@@ -281,12 +284,8 @@ class Execution:
             self._children -= {Address(TYPE_PREFIX + name, id_) for name, id_ in tries.started_runs}
         # Mesh 0.6.0 continued after an `Err`, so a journal may do so.
         if result.__class__ is Err and not (self._replay.is_active or self._is_before_untried):
-            yield from self._live.fail_compensation(
-                me,
-                f"a compensation returned {_describe(result)}",
-                tries.failure(result),
-                repeats_step=tries.ends_with_informative_step,
-            )
+            error = f"a compensation returned {_describe(result)}"
+            yield from self._live.fail_compensation(me, error, tries.failure(result))
 
     def _await_cancelled_children(self, me: Process) -> Generator[Any, Any]:
         """Keep the next effect of a compensation from overtaking a child that is being stopped."""
@@ -338,7 +337,7 @@ class Execution:
             if operation.kind in (journal.STEP, journal.CALL, journal.START):
                 yield from self._await_cancelled_children(me)
             entry, value = yield from self._take(me, operation, action, *arguments)
-            number = tries.add(operation, entry)
+            number = tries.add(operation, entry, self._last_position)
         tries.use(number, value)
         return entry, value
 
@@ -347,16 +346,21 @@ class Execution:
     ) -> Generator[Any, Any, tuple[Entry, Any]]:
         """Like `_perform`, for an operation that has a position of its own in the journal."""
         entry = self._replay.take(operation)
+        self._last_position = self._base + self._replay.passed
         if self._attempt is not None:
             self._attempt.path = self._path.extend(operation)
         if entry is None:
             entry = yield from action(self._live, me, operation, *arguments)
+            self._last_position = self._live.next_position - 1
             if INSTRUMENTS and operation.kind in journal.WAITS:
                 for instrument in INSTRUMENTS:
                     instrument.wait_finished(me, entry)
         if entry.outcome == journal.CANCELLED:
             raise _Cancelled
         return entry, _decode(entry.data, f"the outcome of `{operation}`")
+
+    def _repetition(self, operation: Operation) -> Repetition:
+        return FIRST_CALL if self._tries is None else self._tries.repetition(operation)
 
     def _value(
         self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
@@ -369,7 +373,9 @@ class Execution:
         """Return the result of a step. Raises `StepFailed`."""
         data = serialize(arguments, "the arguments of the step", _ANY_SIZE)
         operation = Operation(journal.STEP, step.name, step.types, _digest(data))
-        entry, value = yield from self._perform(me, operation, Attempt.step, step, arguments)
+        entry, value = yield from self._perform(
+            me, operation, Attempt.step, step, arguments, self._repetition(operation)
+        )
         if entry.outcome == journal.FAILED:
             raise StepFailed(entry, value)
         return value
@@ -383,6 +389,10 @@ class Execution:
     def _request(
         self, me: Process, operation: Operation, fields: CallFields, reuse: str = ""
     ) -> Later:
+        if fields.id is not None and (replies := self._repetition(operation).replies):
+            # The receiver would answer the caller's own id with the void reply.
+            id_ = repeated_id(fields.id.decode(errors="surrogatepass"), replies)
+            fields = fields._replace(id=id_.encode())
         entry, value = yield from self._perform(me, operation, Attempt.request, fields, reuse)
         if entry.outcome == journal.FAILED:
             failure = decode_part(journal.CallFailure, value)

@@ -7,11 +7,12 @@ from threading import get_ident
 from typing import Any, Final, cast
 
 from meshrt.durable.entities.interface.runtime import current_driver
+from meshrt.durable.store.interface import RUN_KEY_SUFFIX
 from meshrt.durable.store.queries.run_index import journal_spans
 from meshrt.durable.workflows.engine.emitter import Emitter, serialize_event
 from meshrt.durable.workflows.engine.step_tracebacks import StepTracebacks
 from meshrt.durable.workflows.registry import Step
-from meshrt.durable.workflows.rules.record import Address, Parent, source_name
+from meshrt.durable.workflows.rules.record import FINISHED, Address, Parent, source_name
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
@@ -101,7 +102,10 @@ class StepContext(RunningStep):
         uids = sorted({uid for uid, _ in calls.values()})
         spans = yield from current_driver().query(me, partial(journal_spans, uids=uids), _TIMEOUT)
         stops = {span.stream: span.stop for span in spans}
-        return tuple(key for key, (uid, at) in calls.items() if int(at) >= stops.get(uid, inf))
+        runs = {span.stream + RUN_KEY_SUFFIX for span in spans if span.state not in FINISHED}
+        return tuple(
+            key for key, (uid, at) in calls.items() if key in runs or int(at) >= stops.get(uid, inf)
+        )
 
     def offer(self, stream: Stream, value: object) -> bool:
         try:

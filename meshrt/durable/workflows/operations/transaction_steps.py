@@ -1,7 +1,8 @@
 """`Workflow.transaction`: transaction steps in Mesh. `meshrt.sql.step_results` has the protocol.
 
 An `Err` is recorded too, without the changes. Otherwise an overlapping attempt could still commit
-after the run had continued with the `Err`.
+after the run had continued with the `Err`. Each repetition of a compensation's step may add a row,
+which it reaches only if all earlier rows have an `Err`.
 """
 
 from base64 import b64decode, b64encode
@@ -130,14 +131,22 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Steps[
             connection.detach()
         return b64encode(serialize_value(outcome, "the result of the transaction")).decode()
 
+    find_pending = partial(context.pending_keys, me)
     try:
-        result = yield from run_once(database, context.key, body, partial(context.pending_keys, me))
+        for repetition in range(context.key.repetitions + 1):
+            recorded = yield from run_once(database, context.key, body, find_pending, repetition)
+            if (result := _decode(recorded)).__class__ is not Err:
+                break
     except KeyRefused as refusal:
         context.block(refusal.message)
         raise
     except Undecided as failure:
         raise RetryRequested(failure.message) from None
+    return result
+
+
+def _decode(recorded: str) -> Any:
     try:
-        return decode_term(b64decode(result))
+        return decode_term(b64decode(recorded))
     except (UnreadableState, ValueError) as error:
         raise Panic(f"the recorded result of the transaction is unreadable: {error}") from None

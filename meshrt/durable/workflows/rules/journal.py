@@ -223,6 +223,11 @@ class Replay:
         """Whether an earlier attempt has already passed the point that the body is at."""
         return bool(self._entries) or self._pending is not None
 
+    @property
+    def passed(self) -> int:
+        """The number of the entries that the body has passed."""
+        return self._number
+
     def take(self, operation: Operation) -> Entry | None:
         """Return the entry of the body's next operation, or None if it has no outcome yet.
 

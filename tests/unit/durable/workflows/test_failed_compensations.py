@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from meshrt.cluster.sharding.definition import ShardedService, request_key
 from meshrt.cluster.terms.stored import encode_term
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.workflows.admin.dry_run import DryRun, Lineage
@@ -23,6 +24,7 @@ from tests.unit.durable.workflows.program import (
     RunHandle,
     attempt,
     await_run,
+    pause,
     receive,
     signal,
     start,
@@ -64,7 +66,7 @@ def test_error_blocks_the_run_before_the_remaining_compensations(
     assert (run.result, program.effects) == (CANCELLED, ["refund"])
 
 
-def test_each_resumption_runs_the_failed_step_with_a_new_key(program: Program) -> None:
+def test_each_resumption_runs_the_failed_step_with_the_same_key(program: Program) -> None:
     refund = step_with(program, "refund", Err("down"), Err("still down"), Ok(None))
     run = fail_with(program, refund)
     program.restart()
@@ -74,7 +76,93 @@ def test_each_resumption_runs_the_failed_step_with_a_new_key(program: Program) -
     assert dry_run_problem(program, run) == ""
     run.resume()
     assert (run.result, program.effects) == (FAILED, ["refund"] * 3 + ["release"])
-    assert len({*refund.keys}) == 3
+    assert len({*refund.keys}) == 1
+
+
+def test_provider_whose_first_answer_is_lost_refunds_once(program: Program) -> None:
+    refunds: set[str] = set()
+    answers = [Ok(None), Err("timeout")]
+
+    def post() -> Any:
+        refunds.add(api.idempotency_key("refund"))
+        return answers.pop()
+
+    run = fail_with(program, program.step("refund", post))
+    run.resume()
+    assert (run.result, answers, len(refunds)) == (FAILED, [], 1)
+
+
+def test_equal_calls_of_a_step_keep_their_own_keys(program: Program) -> None:
+    refund = step_with(program, "refund", Err("down"), Ok(1), Ok(2))
+    results = []
+
+    def compensate() -> Any:
+        results[:] = refund(), refund()
+        return results[0]
+
+    run = fail_with(program, compensate)
+    run.resume()
+    assert (run.result, results) == (FAILED, [Ok(2), Ok(1)])
+    assert refund.keys[2] == refund.keys[0] != refund.keys[1]
+
+
+@pytest.mark.parametrize(
+    "make_id",
+    [api.idempotency_key, lambda _name: api.idempotency_key(), lambda name: name * 512],
+    ids=["named key", "plain key", "longest id"],
+)
+def test_step_repeats_only_its_entity_calls_that_have_failed(
+    program: Program, make_id: Callable[[str], str]
+) -> None:
+    replies = [Ok("first"), Err("closed"), Err("closed"), Ok("second")]
+    add = program.counter(lambda _count: replies.pop(0))
+    refund = program.step("refund", lambda: [add(n, id=make_id(str(n))) for n in (0, 1)][-1])
+    run = fail_with(program, refund)
+    for remaining in (2, 1):
+        assert (run.state, len(replies)) == ("blocked", remaining)
+        program.advance(100 * HOUR)
+        program.restart()
+        program.wait(1000)
+        run.resume()
+    assert (run.result, program.effects.count("add")) == (FAILED, 4)
+
+
+@pytest.mark.parametrize("second", [Ok(None), Err("closed")])
+def test_attempts_of_one_try_share_the_reply_of_an_entity(program: Program, second: Any) -> None:
+    add = program.counter(lambda count: Err("closed") if count == 1 else second)
+
+    def post() -> Any:
+        reply = add(id=api.idempotency_key())
+        return pause(HOUR) if len(refund.keys) == 2 else reply
+
+    refund = program.step("refund", post)
+    run = fail_with(program, refund)
+    run.resume()
+    program.evict()
+    program.wait(20_000)
+    assert (len(refund.keys), program.effects.count("add")) == (3, 2)
+    assert run.state == ("blocked" if isinstance(second, Err) else "completed")
+
+
+def test_step_repeats_only_its_calls_of_keys_that_have_failed(program: Program) -> None:
+    replies = [Ok("first"), Err("closed"), Ok("second")]
+
+    def init(_me: object, _key: int) -> Any:
+        yield from ()
+        return 0
+
+    service = ShardedService("Main.Seat")
+    service.shard(init, "Int", "Int", "")
+    free = service.call("free", lambda _me, state: (state, replies.pop(0)), "() -> Result")
+
+    def post() -> Any:
+        send = Suspending(partial(request_key, id=api.idempotency_key()))
+        return [send(free, seat) for seat in (0, 1)][-1]
+
+    run = fail_with(program, program.step("refund", post))
+    assert run.state == "blocked"
+    run.resume()
+    assert (run.result, replies) == (FAILED, [])
 
 
 def test_cancelled_run_blocks_too(program: Program) -> None:
@@ -111,7 +199,7 @@ def test_resumption_survives_the_loss_of_its_node(program: Program) -> None:
     program.evict()
     program.wait(20_000)
     assert (run.result, program.effects) == (FAILED, ["refund"] * 3 + ["release"])
-    assert refund.keys[1] == refund.keys[2]
+    assert len({*refund.keys}) == 1
 
 
 def test_steps_before_and_after_the_failed_one_are_not_repeated(program: Program) -> None:
@@ -168,21 +256,25 @@ def test_step_without_retries_left_is_repeated(program: Program) -> None:
     assert (run.result, program.effects) == (FAILED, ["refund", "refund", "release"])
 
 
-def test_entity_handles_the_call_again(program: Program) -> None:
-    run = fail_with(program, program.counter(lambda count: Err("no") if count < 2 else Ok(None)))
-    assert run.state == "blocked"
-    run.resume()
-    assert (run.result, program.effects) == (FAILED, ["add", "add", "release"])
+@pytest.mark.parametrize("id_", [None, "refund"])
+def test_entity_handles_the_call_again(program: Program, id_: str | None) -> None:
+    add = program.counter(lambda count: Err("no") if count < 3 else Ok(None))
+    run = fail_with(program, partial(add, id=id_))
+    for _ in range(2):
+        assert run.state == "blocked"
+        run.resume()
+    assert (run.result, program.effects) == (FAILED, ["add"] * 3 + ["release"])
 
 
 @pytest.mark.parametrize("error", ["down", "x" * 20_000], ids=["small", "large"])
-def test_child_that_has_failed_starts_over(program: Program, error: str) -> None:
+@pytest.mark.parametrize("id_", [None, "go"])
+def test_child_that_has_failed_starts_over(program: Program, error: str, id_: str | None) -> None:
     refund = step_with(program, "refund", Err(error), Err(error), Ok(None))
     child = program.workflow(receive, refund, name="child")
 
     def compensate() -> Any:
         handle = start("refund", child)
-        signal(handle, GO, 0)
+        signal(handle, GO, 0, id_)
         return await_run(handle, HOUR)._0
 
     run = fail_with(program, compensate)

@@ -163,6 +163,50 @@ def test_err_rolls_back_and_binds_the_other_attempts(program: Program, db: Datab
     assert (run.result, db.count()) == (Ok(Err("declined")), 0)
 
 
+def test_resumed_compensation_repeats_a_transaction_that_has_returned_err(
+    program: Program, db: Database
+) -> None:
+    outcomes = [Ok("added"), Err("declined"), Err("declined")]
+
+    def post() -> Any:
+        result = db.in_mesh(outcomes.pop)
+        return api.retry("lost") if api.attempt_number() == 1 else result
+
+    refund = program.step("refund", post)
+    run = program.run(partial(api.on_failure, refund), lambda: Err("not shipped"))
+    for calls in (1, 2):
+        program.advance(HOUR)
+        assert (run.state, db.calls, db.count()) == ("blocked", calls, 0)
+        run.resume()
+    program.advance(HOUR)
+    assert (run.state, db.calls, db.count(), len({*refund.keys})) == ("completed", 3, 1, 1)
+
+
+@pytest.mark.parametrize("language", ["in_mesh", "in_python"])
+def test_result_of_a_compensation_is_kept_until_its_run_has_finished(
+    program: Program, db: Database, monkeypatch: pytest.MonkeyPatch, language: str
+) -> None:
+    monkeypatch.setattr(step_results, "_PURGE_PERIOD", 1)
+    answers = [Ok(None), Err("timeout")]
+    refund = program.step("refund", lambda: [getattr(db, language)(), answers.pop()][-1])
+    run = program.run(partial(api.on_failure, refund), lambda: Err("not shipped"))
+    daily = program.workflow(program.step("post", db.in_mesh), name="daily")
+
+    def is_kept_after(days: range) -> bool:
+        for day in days:
+            program.advance(DAY + HOUR)
+            program.start(daily, str(day))
+        return (refund.keys[0],) in db.connection.execute("SELECT step FROM _mesh_step_results")
+
+    assert is_kept_after(range(3))
+    refund.is_slow = True
+    run.resume()
+    program.advance(2 * HOUR)
+    refund.finish()
+    assert (run.state, db.count()) == ("completed", 1 + 3)
+    assert not is_kept_after(range(3, 6))
+
+
 def test_panic_rolls_back_and_is_retried(program: Program, db: Database) -> None:
     endings = [lambda: Ok("added"), panic]
     run = program.run(program.step("post", lambda: db.in_mesh(endings.pop())))
