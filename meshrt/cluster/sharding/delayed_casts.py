@@ -110,14 +110,14 @@ class DelayedCasts:
             self._deliver(cast, timer)
 
     def _deliver(self, cast: DelayedCast, _timer: Timer) -> None:
-        wrap = partial(_DueCast, self, cast)
+        wrap = partial(DueCast, self, cast)
         reason = accept(self._process, cast.handler, cast.arguments, None, wrap=wrap)
         if reason is not None:
             self.take(cast)
             self._refuse(Entry(Invoke(cast.handler, cast.arguments)), reason)
 
 
-class _DueCast(StandIn):
+class DueCast(StandIn):
     """The handler of a cast that is due. It does nothing if the cast has been cancelled since."""
 
     ignores_limit = True

@@ -9,6 +9,7 @@ between two handlers. However the process exits, it returns its mailbox to the r
 
 from collections import deque
 from collections.abc import Callable, Generator, Iterator
+from contextlib import suppress
 from itertools import islice
 from time import monotonic
 from types import GeneratorType
@@ -16,7 +17,7 @@ from typing import Any, Final
 
 from meshrt.cluster.sharding import migration
 from meshrt.cluster.sharding.callers import KeyCaller, OpenMonitor
-from meshrt.cluster.sharding.delayed_casts import DelayedCasts
+from meshrt.cluster.sharding.delayed_casts import DelayedCasts, DueCast
 from meshrt.cluster.sharding.finished_ids import KnownIds
 from meshrt.cluster.sharding.images import DelayedCast, Image, KeyTimer, OpenId, Resource
 from meshrt.cluster.sharding.instance import CONFLICT, MOVED, KeyHost, stopped
@@ -54,6 +55,7 @@ from meshrt.process.core.timers import Timer
 from meshrt.system.crash.report import crash_site, report
 from meshrt.system.uptime import OFFSETS
 from meshrt.values import Panic
+from meshrt.values.changes import is_same
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 OVERDUE: Final = Reason("custom", "interrupted, because the node is stopping")
@@ -131,7 +133,7 @@ class KeyServer(Server):
     __slots__ = (
         *("born", "clock_offset", "has_state", "host", "id", "init_casts", "is_closing", "is_used"),
         *("key", "process", "shard", "side", "monitors", "has_changed", "moves", "is_fallback"),
-        *("_extras", "_failed", "_image", "_loop", "_mailbox", "_snapshot"),
+        *("_extras", "_failed", "_image", "_loop", "_mailbox", "_snapshot", "_ticks"),
     )
 
     process: Process
@@ -153,6 +155,8 @@ class KeyServer(Server):
         self.has_state = self.is_closing = False
         self.is_used = True
         self.init_casts: set[Request] | None = None
+        # The messages of the last timers that have fired, until the key changes.
+        self._ticks: tuple[object, ...] = ()
         self._extras: _Extras | None = None
         # The image whose resources the process has yet to restore.
         self._image: Image | None = None
@@ -254,9 +258,30 @@ class KeyServer(Server):
         self.install_terminate(self.process)
 
     def mark_changed(self) -> None:
-        """Note a new state, a timer or a request id. Those of `init` and `upgrade` do not count."""
-        if self.has_state:
+        """Note a new state, a timer or a request id, unless any copy of the key would get it."""
+        if self.awaits_change:
             self.has_changed, self.is_fallback = True, False
+
+    @property
+    def awaits_change(self) -> bool:
+        """Whether a change by the running code would be the first that this copy alone has.
+
+        Each copy runs `init`, `upgrade`, and the handlers of the casts and timers that it has
+        started with. A key that only ticks must not win against one that has data.
+        """
+        if not self.has_state or (self.has_changed and not self.is_fallback):
+            return False
+        frame = getattr(self._loop, "gi_frame", None)
+        # The message loop records its message nowhere else, because that would cost every call.
+        message = None if frame is None else frame.f_locals.get("message")
+        if isinstance(message, Request):
+            return not (isinstance(message.handler, DueCast) or message in (self.init_casts or ()))
+        return not any(message is tick for tick in self._ticks)
+
+    def on_timer(self, message: object) -> None:
+        """Note that one of the key's own timers sends it `message`."""
+        if self.is_fallback or not self.has_changed:
+            self._ticks = (message, *self._ticks[:_FEW_TIMERS])
 
     @preemptible_in_callback
     def run(self, me: Process, saved: Saved | None) -> Generator[Any, Any]:
@@ -769,6 +794,8 @@ class ObservedServer(KeyServer):
 
     def _replace_state(self, state: object) -> None:
         if state is not self.state:
+            if self.awaits_change and not _is_copy(state, self.state):
+                self.mark_changed()
             _STATE.__set__(self, state)
             self.on_new_state()
 
@@ -776,8 +803,15 @@ class ObservedServer(KeyServer):
 
     def on_new_state(self) -> None:
         """Handle a state that is another object than the previous one."""
-        self.mark_changed()
-        self.__class__ = KeyServer  # type: ignore[assignment]
+        if self.has_changed and not self.is_fallback:
+            self.__class__ = KeyServer  # type: ignore[assignment]
+
+
+def _is_copy(state: object, other: object) -> bool:
+    # A state may contain Python objects, whose comparison can raise anything.
+    with suppress(Exception):
+        return is_same(state, other)
+    return False
 
 
 @terminating

@@ -131,7 +131,6 @@ class _WatchedServer(ObservedServer):
     __slots__ = ()
 
     def on_new_state(self) -> None:
-        self.mark_changed()
         self.request_evaluation()
 
     def request_evaluation(self) -> None:

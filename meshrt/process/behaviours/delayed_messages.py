@@ -47,6 +47,8 @@ class Delivery:
         if self.site:
             send_from(self.site, pid, self.message)
         else:
+            if (role := key_role(pid)) is not None:
+                role.on_timer(self.message)
             pid.send(self.message)
         if interval and pid.maybe_alive:
             # After a stall, skip the missed ticks instead of sending them in a burst.

@@ -39,6 +39,9 @@ class KeyRole(Protocol):
     def mark_changed(self) -> None:
         """Note that the key has started a timer, and so differs from a new one."""
 
+    def on_timer(self, message: object, /) -> None:
+        """Note that one of the key's own timers sends it `message`."""
+
     def cancel_timer(self, name: str, /) -> None:
         """Cancel the delayed cast with the timer `name`, if there is one."""
 
