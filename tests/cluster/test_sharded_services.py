@@ -27,6 +27,7 @@ from meshrt.cluster.wire.messages import (
     WaitingEntry,
     WireSnapshot,
 )
+from meshrt.values.failure import Cause
 from tests.cluster.hostile_member import OWN, Hostile, address, against
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
 from tests.support.free_ports import free_ports
@@ -196,7 +197,7 @@ def test_peer_that_violates_the_protocol_is_disconnected_and_keys_keep_their_sta
             (CELL, "home", ("one",)),
         ]:
             hostile.send(Request(9, 1, 0, 0, service, handler, "() -> String", arguments))
-            assert (await hostile.receive(CallReply)).text.startswith("refused: ")
+            assert (await hostile.receive(CallReply)).value[0] == Cause.INCOMPATIBLE
 
     against(node, send_bad_requests)
     assert ask(node, "home 1") == address(node)

@@ -715,7 +715,7 @@ def test_oldest_pending_handshake_is_evicted_at_the_limit() -> None:
         (b"\x00\xff\xff\xff\xff", "frame of 4294967295 bytes"),
         (b"\x09\x00\x00\x00\x01\x00", "unknown kind of frame"),
         (b"\x00\x00\x00\x00\x01\x07", "not a message"),
-        (b"\x00\x00\x00\x00\x02\x91\x7f", "unknown kind of message"),
+        (b"\x00\x00\x00\x00\x02\x91\x0f", "unknown kind of message"),
         (b"\x01\x00\x00\x00\x05\xdd\xff\xff\xff\xff", "malformed data"),
     ],
 )

@@ -93,7 +93,6 @@ def test_function_that_the_build_lacks_is_unknown(fields: list[Any], reason: str
         {FUNCTION: "#adder.0"},
         {FUNCTION: [*ADDER]},
         {FUNCTION: [*ADDER, 2]},
-        {FUNCTION: [*ADDER, [2], 0]},
         {FUNCTION: [b"name", 1, ADDER[2], "", [2]]},
         {FUNCTION: [*ADDER, [2]], 0: 0},
     ],

@@ -504,10 +504,12 @@ def test_timer_for_the_process_of_a_key_is_not_one_for_another_receiver(program:
     """A move restores the key's timers with its process as their receiver."""
     ran = program("""
 from types import SimpleNamespace
+from meshrt.process.core.held_effects import release
 
 def main(me):
-    me.key_pid, me.role = object(), SimpleNamespace(add_timer=log.append)
+    me.key_pid, me.role = object(), SimpleNamespace(add_timer=log.append, mark_changed=tuple)
     Timer_.send_after(me, 0, "tick")
+    release()
     me.key_pid = me.role = None
     log.append((yield from receive(me)))
 """)

@@ -121,7 +121,7 @@ def ask(me, pid, ms):
     try:
         log.append((yield from start_ask(me, pid, lambda address: address, ms)))
     except Panic as panic:
-        log.append(panic.kind)
+        log.append(panic.failure.cause.name.lower())
 """
 
 

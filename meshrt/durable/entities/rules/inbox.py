@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 from math import inf
-from operator import attrgetter
 from typing import Final, NamedTuple
 
 from meshrt.durable.entities.rules.holds import Release, Sweep, channel_of
@@ -239,11 +238,13 @@ class Inbox:
             has_more_casts = len(messages) >= fetch.limit or key in skipped_casts
             has_more_timers = len(due) >= fetch.limit or key in skipped_timers
             stalled = released_by_key.get(key, [])
-            postponed = []
+            postponed = set[int]()
             if has_more_casts:
                 # A timer must not overtake the older casts that are still in the store.
                 due = [timer for timer in due if messages and timer.id < messages[-1].id]
-                postponed = [cast for cast in stalled if not messages or cast.id > messages[-1].id]
+                postponed = {
+                    cast.id for cast in stalled if not messages or cast.id > messages[-1].id
+                }
             if due and (entity := self._owner.entities.get(address)) is not None:
                 finished = entity.finished
                 due = [timer for timer in due if not any(t.cancels(timer.timer) for t in finished)]
@@ -253,7 +254,8 @@ class Inbox:
                 # A retry is also among the timers, but belongs before the casts that follow it.
                 ids = {cast.id for cast in stalled}
                 due = [timer for timer in due if timer.id not in ids]
-                messages = sorted({*messages, *stalled}.difference(postponed), key=attrgetter("id"))
+                by_id = {cast.id: cast for cast in messages + stalled}
+                messages = [by_id[id_] for id_ in sorted(by_id.keys() - postponed)]
             for message in messages + due:
                 if release.barriers and (channel := channel_of(message)) in release.barriers:
                     if message.id == release.barriers[channel]:

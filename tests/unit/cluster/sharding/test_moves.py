@@ -7,7 +7,7 @@ from meshrt.cluster.sharding.protocol.entries import Entry, Notification
 from meshrt.cluster.sharding.protocol.slots import Rank, Saved
 from meshrt.cluster.terms.codec import MAX_ARRAY
 from meshrt.cluster.wire.messages import Incarnation, ShardArrived
-from tests.unit.cluster.sharding.test_region import (
+from tests.unit.cluster.sharding.recording_node import (
     OWN,
     PEER_KEYS,
     Node,

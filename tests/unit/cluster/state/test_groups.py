@@ -157,7 +157,7 @@ def test_malformed_publications_and_queries_are_harmless() -> None:
             (("news", 1), 1, 1),
             (KEY, 1),
         )
-        junk += ((KEY, 1, 0), (KEY, 1, "2"), (KEY, 1, 2, 3))
+        junk += ((KEY, 1, 0), (KEY, 1, "2"))
         receive(node, peer, [Send(0, 1, term) for term in junk])
         receive(node, peer, [SendMany(1, (0, len(junk) + 1), (*junk, (KEY, 5, 1)))])
         assert (me.unread, (yield from me.receive())) == (1, 5)

@@ -433,7 +433,7 @@ def test_malformed_request_has_no_effect(cluster: Cluster, node: Node, fields: A
 
     def keys_after(request: protocol.Request) -> list[bytes]:
         junk = (None, (), (1, 2, 3, 4, b""), "unknown hint")
-        for batch in (None, (1, 2, 3), (node.host.store_id, "peer", (*junk, tuple(request)))):
+        for batch in (None, (1, 2, 3), (node.host.store_id, "peer", (*junk, (0, *request)))):
             node.host.receive(batch, cluster.now)
         cluster.run(0.2)
         return list(complete(cluster.store.keys("Box", None, 10)))

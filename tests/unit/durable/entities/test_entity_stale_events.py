@@ -28,7 +28,7 @@ def deliver(receiver: Node, sender: str, item: protocol.Item, store_id: str = ""
     receiver.host.receive(batch, receiver.now())
 
 
-@pytest.mark.parametrize("change", [{"member": 1}, {"attempt": 2}, {"status": 99}, {"node": "n9"}])
+@pytest.mark.parametrize("change", [{"member": 1}, {"attempt": 2}, {"node": "n9"}])
 def test_reply_to_another_request_is_ignored(
     cluster: Cluster, pair: tuple[Node, Node], change: dict[str, Any]
 ) -> None:
@@ -38,6 +38,16 @@ def test_reply_to_another_request_is_ignored(
     fields = {name: value for name, value in change.items() if name != "node"}
     deliver(caller, change.get("node", owner.name), reply._replace(**fields))
     assert cluster.outcome(call) == (OK, 1)
+
+
+def test_reply_with_a_status_of_a_later_release_leaves_the_outcome_unknown(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    owner, caller = pair
+    call = caller.call(BOX, "add", 1)
+    reply = Reply(caller.host.membership.me.id, call.number, 1, 99, b"later")
+    deliver(caller, owner.name, reply)
+    assert cluster.outcome(call) == (UNKNOWN, "later")
 
 
 @pytest.mark.parametrize(("type", "store_id"), [("Unknown", ""), ("Box", "another store")])

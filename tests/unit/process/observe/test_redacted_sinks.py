@@ -126,7 +126,9 @@ def test_admin_tools_receive_no_password_from_a_node(monkeypatch: pytest.MonkeyP
 
 
 def test_failed_message_is_listed_without_the_password_in_its_error() -> None:
-    message = Pending(1, "A", encode_key("k"), 0, None, "add", encode_term(()), 1, URL, "retrying")
+    message = Pending(
+        1, "A", encode_key("k"), 0, None, "add", encode_term(()), 1, URL, None, "retrying"
+    )
     assert message_row(message)["error"] == HIDDEN
 
 
