@@ -135,14 +135,14 @@ class Departure:
         for host in hosts:
             if host.region.slots or host.region.sent or host.memberships.needs_round:
                 return False
-        if self._awaits_marker() and any(host.region.running for host in hosts):
+        if self._awaits_marker() and any(host.key_count for host in hosts):
             return False
         # A successor may be about to reconnect.
-        is_shared = agreement.awaits_host and any(host.region.running for host in hosts)
+        is_shared = agreement.awaits_host and any(host.key_count for host in hosts)
         for host in hosts:
             service = host.sharded.identity
             if service in agreement.member.services:
-                has_shards = host.region.running or agreement.member.level
+                has_shards = host.key_count or agreement.member.level
                 if has_shards and agreement.has_successor(service):
                     return False
                 # If all hosts stop, a key that is on its way must still arrive and terminate.

@@ -32,7 +32,6 @@ from meshrt.cluster.sharding.services import SERVICES
 from meshrt.cluster.sharding.transfer import SlotReceiver, SlotSender
 from meshrt.cluster.sharding.trial import Trial
 from meshrt.cluster.state.joins import abbreviate_nodes
-from meshrt.cluster.terms.codec import MAX_ARRAY
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire import messages as wire
 from meshrt.cluster.wire.peer_log import Reporter
@@ -136,8 +135,8 @@ class Driver:
 
     @property
     def key_count(self) -> int:
-        """The number of keys on this node, with or without a process."""
-        return sum(len(host.region.running) for host in self.hosts.values())
+        """The number of keys on this node, including the stopped ones that have request ids."""
+        return sum(host.key_count for host in self.hosts.values())
 
     def busy_key(self) -> str:
         """Return the title of a key of this node that does not wait for a message, or ""."""
@@ -335,7 +334,7 @@ class Driver:
             if not all(host.region.expects(name, key) for key in _checked(host, message.keys)):
                 self._trial.on_arrival()
             early_round = agreement.peers[name].marker.round if message.is_early else 0
-            host.region.on_announced(name, message.keys, early_round)
+            host.region.on_announced(name, message.keys, early_round, is_stopped=message.is_stopped)
         else:
             host, marker = self.hosts[message.service], agreement.peers[name].marker
             self._trial.on_arrival()
@@ -390,10 +389,9 @@ class Driver:
     def agreed(self) -> None:
         """Announce the keys that must move, and then send `ShardDone` to each peer."""
         connections = self.router.connections
-        for service, host in self.hosts.items():
+        for host in self.hosts.values():
             for owner, keys in host.region.on_agreed().items():
-                for at in range(0, len(keys), MAX_ARRAY):
-                    connections[owner].send(wire.ShardKeys(service, (*keys[at : at + MAX_ARRAY],)))
+                self._peers[connections[owner]].sender.announce(host, keys)
         for name in self.agreement.peers:
             connections[name].send(wire.ShardDone(self.agreement.round))
 

@@ -27,6 +27,8 @@ STEP_BYTES: Final = 512 * 1024
 # other one exits and starts a process.
 _IDLE_WEIGHT, _IDLE_SECONDS = 300, 40e-6
 _BUSY_WEIGHT, _BUSY_SECONDS = 2000, 200e-6
+# The same for a stopped key, besides its request ids.
+_STOPPED_WEIGHT, _STOPPED_SECONDS = 1000, 100e-6
 # The same for each timer, monitor, group, open call or unread message of a key, besides its values.
 _RESOURCE_WEIGHT, _RESOURCE_SECONDS = 100, 10e-6
 # The seconds for each byte of those values.
@@ -57,6 +59,12 @@ def estimate(hosts: Iterable[Instances]) -> Estimate | None:
             keys += count
             weight += count * mean_weight
             seconds += count * mean_seconds
+        if count := len(host.stopped_ids):
+            tables = [*islice(host.stopped_ids.tables(), _SAMPLE)]
+            size = sum(ids.id_bytes + ids.reply_bytes for ids in tables) / len(tables)
+            keys += count
+            weight += count * (_STOPPED_WEIGHT + size)
+            seconds += count * (_STOPPED_SECONDS + size * _BYTE_SECONDS)
     return Estimate(max(1, int(STEP_BYTES * keys / weight)), seconds) if keys else None
 
 

@@ -96,6 +96,12 @@ class FinishedIds:
         """Whether the newest id is young."""
         return bool(self._records) and self._is_young(self._order[-1])
 
+    @property
+    def last_use(self) -> float:
+        """The monotonic time of the newest id. The table must not be empty."""
+        seconds: float = _HEAD.unpack_from(self._records[self._order[-1]])[0]
+        return self._origin + seconds
+
     def has_room(self, reserved: int = 0) -> bool:
         """Return whether the table takes a new id after `reserved` further bytes."""
         if self.id_bytes + reserved >= MAX_BYTES:

@@ -1,7 +1,7 @@
 """The keys of one service on this node: their start and exit, and the effect of each entry."""
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from time import monotonic, time_ns
 from typing import Final
@@ -98,6 +98,15 @@ class Instances:
     def pid_of(self, key: Key, id_: int) -> KeyPid:
         """Return the pid of the key `key` with the ID `id_`."""
         return KeyPid(self.sharded.service.stored_name, key, id_)
+
+    @property
+    def key_count(self) -> int:
+        """The number of keys that must move if this node stops, with the stopped ones' ids."""
+        return len(self.region.running) + len(self.stopped_ids)
+
+    def stopped_keys(self) -> Mapping[int, Iterable[Key]]:
+        """Return the keys whose request ids have outlived them on this node, by shard."""
+        return self.stopped_ids.by_shard
 
     def servers(self) -> list[KeyServer]:
         """Return the instances that have a process."""

@@ -91,6 +91,7 @@ class SentMoves:
 def _confirm(move: _Move) -> None:
     host, states = move.host, 0
     for key in move.keys:
+        host.stopped_ids.discard(key)
         if isinstance(saved := host.region.sent.pop(key).snapshot, Saved):
             states += 1
             if host.memberships:

@@ -66,6 +66,16 @@ class SlotSender:
         # The bytes that may still be queued, until `sent_bytes` reaches `_refill_at`.
         self._credit = self._refill_at = 0
 
+    def announce(self, host: Instances, keys: list[Key], *, is_early: bool = False) -> None:
+        """Tell the peer to expect the slots of `keys`."""
+        groups: dict[bool, list[Key]] = {False: [], True: []}
+        for key in keys:
+            groups[host.region.is_stopped(key)].append(key)
+        service = host.sharded.service.stored_name
+        for is_stopped, group in groups.items():
+            for batch in batched(group, MAX_ARRAY, strict=False):
+                self._connection.send(wire.ShardKeys(service, batch, is_early, is_stopped))
+
     def send(self, host: Instances, handover: Handover, floors: Floors) -> None:
         """Send as many slots of a region as the window allows.
 
@@ -84,9 +94,7 @@ class SlotSender:
         self, host: Instances, keys: list[Key], handover: Handover, floors: Floors
     ) -> None:
         """Announce and send the slots of `keys` at once, although the round is unfinished."""
-        service = host.sharded.service.stored_name
-        for batch in batched(keys, MAX_ARRAY, strict=False):
-            self._connection.send(wire.ShardKeys(service, batch, is_early=True))
+        self.announce(host, keys, is_early=True)
         self._send_all(host, map(host.region.take_slot, keys), handover, floors)
 
     def _send_all(
@@ -134,8 +142,9 @@ class SlotSender:
             kind = _KINDS[snapshot.__class__]
             record = wire.WireSnapshot(kind, snapshot.id, snapshot.born, snapshot.side)
         number = self._moves.add(self._connection.peer.name, host, (key,), handover.round)
-        self._connection.send(wire.ShardSlot(service, key, record, number))
-        self._credit -= _SLOT_BYTES
+        ids = host.stopped_ids.pack(key)
+        self._connection.send(wire.ShardSlot(service, key, record, number, ids))
+        self._credit -= _SLOT_BYTES + (0 if ids is None else len(ids.data))
 
     def send_samples(self, host: Instances) -> None:
         """Send copies of some keys, with which a new node tests its build."""
@@ -221,7 +230,7 @@ def _is_plain(host: Instances, key: Key, slot: Slot, saved: Saved) -> bool:
     if slot.waiting or saved.mailbox or saved.is_blocked or saved.is_failing or saved.is_fallback:
         return False
     has_groups = host.memberships and host.memberships.of(host.pid_of(key, saved.id))
-    return len(saved.data) <= _SMALL_STATE and not has_groups
+    return len(saved.data) <= _SMALL_STATE and not has_groups and key not in host.stopped_ids
 
 
 class SlotReceiver:
@@ -297,6 +306,8 @@ class SlotReceiver:
     ) -> None:
         record = message.snapshot
         snapshot = None if record is None else _snapshot_of(record, parts.mailbox)
+        if message.ids is not None:
+            host.stopped_ids.on_arrival(message.key, message.ids)
         if record is not None and isinstance(snapshot, Saved):
             snapshot.data = self.whole_image(message, record.data)
             SHARDED_MOVES.add((host.sharded.service.name, "in"))

@@ -43,6 +43,7 @@ from meshrt.cluster.wire.messages import (
     Term,
     TooLarge,
     WaitingEntry,
+    WireIds,
     WireReason,
     WireSnapshot,
 )
@@ -51,7 +52,7 @@ Check = Callable[[Any], Any]
 
 RECORDS = (
     *(PidTriple, WireReason, Entry, SessionStatus, NameStatus, Incarnation),
-    *(ShardMember, WaitingEntry, GroupName, PublicationFloor, WireSnapshot),
+    *(ShardMember, WaitingEntry, GroupName, PublicationFloor, WireSnapshot, WireIds),
 )
 _SEND_TAG = Send.tag
 _SEND_MANY_TAG = SendMany.tag

@@ -214,6 +214,15 @@ class PublicationFloor:
 
 
 @record
+class WireIds:
+    """The request ids of a stopped key, as in an image. The table's origin is `age_ms` old."""
+
+    data: bytes
+    age_ms: U64
+    is_deleted: bool
+
+
+@record
 class WireSnapshot:
     """A `sharding.protocol.slots.Snapshot`. `kind` names its class.
 
@@ -720,11 +729,13 @@ class ShardKeys(Message):
 
     If `is_early` is set, the sender must stop although the round is unfinished. The receiver keeps
     the slots until a later round has finished, and passes on those that it does not own.
+    `is_stopped` says that these keys have no state, so the receiver does not list them.
     """
 
     service: str
     keys: tuple[Term, ...]
     is_early: bool = False
+    is_stopped: bool = False
 
 
 @message(0x72)
@@ -761,6 +772,7 @@ class ShardSlot(Message):
     key: Term
     snapshot: WireSnapshot | None
     number: U64
+    ids: WireIds | None = None
 
 
 @message(0x76)

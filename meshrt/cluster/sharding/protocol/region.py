@@ -8,17 +8,19 @@ When a round is agreed, the region asks each instance in another node's shard to
 current handler. The slot with its snapshot leaves once all peers have finished a later round. The
 markers of that round follow everything that the old process has sent, so no message of the new
 process can overtake it. The region keeps a slot that it has sent until its arrival is confirmed.
+
+A stopped key whose request ids the host still has gets a slot too, which the ids accompany.
 """
 
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Final, Literal, Protocol
 
 from meshrt.cluster.sharding.protocol.agreement import Agreement, ShardTable
 from meshrt.cluster.sharding.protocol.entries import Down, Entry, Notification, Publication
 from meshrt.cluster.sharding.protocol.ownership import SHARDS, Key, shard_of
-from meshrt.cluster.sharding.protocol.slots import Rank, Saved, Slot, Snapshot, Stopped
+from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Slot, Snapshot, Stopped
 from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, Cause, Failure
 
 MAX_WAITING: Final = 100_000
@@ -72,6 +74,9 @@ class Host(Protocol):
     def restore(self, key: Key, shard: int, saved: Saved) -> Instance | None:
         """Continue a key. Return None if it must wait until another node can take it."""
 
+    def stopped_keys(self) -> Mapping[int, Iterable[Key]]:
+        """Return the keys whose request ids have outlived them on this node, by shard."""
+
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         """Perform an entry. `instance` is None if the key is not running."""
 
@@ -124,7 +129,16 @@ class Region:
 
     def listed_keys(self) -> list[Key]:
         """Return `keys` and the expected keys, which no node has while they are on the network."""
-        return [*self.keys(), *(key for keys in self.expected.values() for key in sorted(keys))]
+        coming = (key for keys in self.expected.values() for key in sorted(keys))
+        slots = self.slots
+        return [*self.keys(), *(key for key in coming if key not in slots or slots[key].is_listed)]
+
+    def is_stopped(self, key: Key) -> bool:
+        """Return whether this node has neither an instance nor a state of `key`."""
+        if key in self.running:
+            return False
+        slots = self.slots.get(key), self.sent.get(key)
+        return not any(slot and isinstance(slot.snapshot, Saved | Lost) for slot in slots)
 
     @property
     def in_transit(self) -> int:
@@ -296,8 +310,15 @@ class Region:
     # ---------------------------------------------------------------------------------- rounds
 
     def release_keys(self) -> None:
-        """Ask the instances in the shards of other nodes to exit with their states."""
+        """Ask the instances in the shards of other nodes to exit with their states.
+
+        The stopped keys in those shards get slots, so that their requests wait for their ids.
+        """
         owners, name = self.table.owners, self._agreement.member.name
+        for shard, keys in self._host.stopped_keys().items():
+            for key in keys if owners[shard] not in (name, "") else ():
+                if key not in self.sent:
+                    self._slot(key)
         for shard, instances in enumerate(self.by_shard):
             if instances and owners[shard] not in (name, ""):
                 for instance in [*instances.values()]:
@@ -380,13 +401,16 @@ class Region:
             if not isinstance(entry.operation, Notification | Down):
                 self._host.refuse(entry, NO_CONNECTION)
 
-    def on_announced(self, node: str, keys: Iterable[Key], early_round: int = 0) -> None:
+    def on_announced(
+        self, node: str, keys: Iterable[Key], early_round: int = 0, *, is_stopped: bool = False
+    ) -> None:
         """Let `keys` wait until `node` has sent their slots. `early_round` is as in `Slot`."""
         self._agreement.is_new = False
         announced = self._announced.setdefault(node, set())
         expected = self.expected.setdefault(node, set())
         for key in keys:
             slot = self._slot(key)
+            slot.is_listed |= not is_stopped
             if early_round:
                 slot.early_round = early_round
             else:

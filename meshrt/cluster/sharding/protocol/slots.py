@@ -103,6 +103,7 @@ class Slot:
     Attributes:
         exit_round: The round in which the key's process has exited on this node, if it has.
         early_round: The unfinished round in which a stopping node has sent the slot, or 0.
+        is_listed: Whether a peer has announced the key as one that has a state.
         backlog: The entries that a restarted key has yet to get. They are in order, and precede
             `waiting`, so that a key which stops for each one need not sort them again.
     """
@@ -111,6 +112,7 @@ class Slot:
     snapshot: Snapshot | None = None
     exit_round: int | None = None
     early_round: int = 0
+    is_listed: bool = False
     backlog: deque[Entry] | None = None
 
     def entries(self) -> list[Entry]:

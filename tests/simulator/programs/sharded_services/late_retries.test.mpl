@@ -1,6 +1,6 @@
 # A key remembers every id for five minutes. `options.test.mpl` has the other rules for ids.
 
-from Machines import metric, notes, on_web, replace, start
+from Machines import host, metric, notes, on_web, outcome, replace, start
 
 @sharded(role: "host") service Tally do
   fn init(_id :: Int) = 0
@@ -126,5 +126,91 @@ test("a deleted key that has started again moves with its earlier ids") do
     end)
     replace("a", "b")
     assert_eq((on_web(fn -> Session.close(1, id: "x") end), notes("paid")), (0, ["closed"]))
+  end)
+end
+
+fn close_all() = on_web(fn -> (0..30).to_list().map(fn key -> Session.close(key, id: "x") end) end)
+
+test("the ids of deleted keys follow a join and a graceful stop, and start no key") do
+  Sim.run(fn ->
+    start(["a"])
+    close_all()
+    host("b")
+    for _ in 0..200 do
+      assert_eq(on_web(Session.keys), [])
+    end
+    Timer.sleep(1000)
+    Sim.stop("a")
+    assert_eq((on_web(Session.keys), metric("b", "mesh_sharded_lost_states_total")), ([], 0.0))
+    Timer.sleep(400000)
+    replace("b", "c")
+    close_all()
+    assert_eq(notes("paid").length(), 30)
+  end)
+end
+
+test("a repetition waits for the ids of its deleted key while they move") do
+  Sim.run(fn ->
+    start(["a"])
+    close_all()
+    host("b")
+    let stop = Job.async(fn ->
+      Timer.sleep(300)
+      Sim.stop("a")
+    end)
+    let started = Timer.now_ms()
+    while Timer.now_ms() < started + 600 do
+      close_all()
+      Timer.sleep(5)
+    end
+    outcome(stop)
+    assert_eq(notes("paid").length(), 30)
+  end)
+end
+
+test("the ids of an idle key move, and keep their age") do
+  Sim.run(fn ->
+    start(["a"])
+    let pay = fn key -> on_web(fn -> Session.pay(key, "${key}", id: "x") end) end
+    [1, 2].map(pay)
+    Timer.sleep(200000)
+    replace("a", "b")
+    pay(1)
+    Timer.sleep(150000)
+    replace("b", "c")
+    pay(2)
+    assert_eq(notes("paid"), ["1", "2", "2"])
+  end)
+end
+
+@python("faults.cut_at_move") fn cut_at_move(source :: String, target :: String) -> ()
+
+test("the ids of deleted keys survive a reset that loses their move or its confirmation") do
+  for (source, target) in [("a", "b"), ("b", "a")] do
+    Sim.run(fn ->
+      start(["a", "b"])
+      close_all()
+      cut_at_move(source, target)
+      let stop = Job.async(fn -> Sim.stop("a") end)
+      Timer.sleep(200)
+      Sim.reset("a", "b")
+      Sim.heal()
+      outcome(stop)
+      close_all()
+      assert_eq(notes("paid").length(), 30)
+    end)
+  end
+end
+
+test("the ids of deleted keys leave a stopping node although a third node hangs") do
+  Sim.run(fn ->
+    start(["a", "b", "c"])
+    close_all()
+    Sim.pause("c")
+    Sim.stop("a")
+    Sim.resume("c")
+    Timer.sleep(5000)
+    close_all()
+    assert_eq(notes("paid").length(), 30)
   end)
 end

@@ -48,6 +48,7 @@ class Node:
         self.refused: list[tuple[str, str]] = []
         self.conflicts: list[tuple[Key, int]] = []
         self.takes_states = True
+        self.with_ids: list[Key] = []
         self.announced: dict[str, list[Key]] = {}
         self.agreement = Agreement(self, "a")
         self.agreement.update(A)
@@ -74,6 +75,9 @@ class Node:
             key, shard, saved.id, saved.born, saved.has_changed, saved.moves, saved.is_fallback
         )
         return self.processes[key]
+
+    def stopped_keys(self) -> dict[int, list[Key]]:
+        return {shard_of(key): [key] for key in self.with_ids}
 
     def accept(self, instance: Instance | None, entry: Entry) -> None:
         if isinstance(instance, Process):

@@ -12,6 +12,8 @@ import pytest
 from meshrt.cluster.sharding import finished_ids, stopped_ids
 from meshrt.cluster.sharding.finished_ids import MAX_IDS, YOUNG_SECONDS, FinishedIds, KnownIds
 from meshrt.cluster.sharding.stopped_ids import StoppedIds
+from meshrt.cluster.terms.primitives import ProtocolError
+from meshrt.cluster.wire.messages import WireIds
 from meshrt.process.core.timers import Timers
 
 DIGEST = 3 * (b"c" * 16) + b"s" * 16
@@ -134,3 +136,37 @@ def test_only_old_ids_of_deleted_keys_are_dropped_for_room(clock: Clock) -> None
     clock.wait(2)
     assert [key for key in [*range(40), "idle"] if stopped.take(key)] == [*range(24, 40)]
     assert not clock.timers
+
+
+def move(sender: StoppedIds, receiver: StoppedIds, key: int) -> None:
+    record = sender.pack(key)
+    assert record is not None
+    receiver.on_arrival(key, record)
+
+
+def test_old_ids_that_arrive_count_towards_the_limit(clock: Clock) -> None:
+    sender, receiver = StoppedIds(), StoppedIds()
+    tables = [table(1, bytes(1_000_000)) for _ in range(40)]
+    clock.wait(YOUNG_SECONDS + 1)
+    for key, ids in enumerate(tables):
+        sender.add(key, ids, is_deleted=True)
+        move(sender, receiver, key)
+    assert [key for key in range(40) if key in receiver] == [*range(24, 40)]
+    assert len([*receiver.tables()]) == len(receiver) == 16
+    clock.wait(YOUNG_SECONDS + 1)
+
+
+def test_more_recently_used_of_two_tables_remains(clock: Clock) -> None:
+    earlier, later = StoppedIds(), StoppedIds()
+    earlier.add(1, table(1), is_deleted=True)
+    clock.wait(1)
+    later.add(1, table(2), is_deleted=True)
+    move(earlier, later, 1)
+    move(later, earlier, 1)
+    assert [len(ids) for ids in (*earlier.tables(), *later.tables())] == [2, 2]
+
+
+@pytest.mark.parametrize("data", [b"", b"\xc1", b"\x92\x90\x90"])
+def test_malformed_ids_of_a_peer_are_a_protocol_error(data: bytes) -> None:
+    with pytest.raises(ProtocolError, match="malformed request ids"):
+        StoppedIds().on_arrival(1, WireIds(data, 0, True))

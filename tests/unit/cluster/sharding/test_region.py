@@ -236,3 +236,29 @@ def test_calls_fail_when_too_many_wait_but_casts_monitors_and_other_keys_are_not
     node.send(OTHER, request("other"))
     assert node.refused == [("call", "overloaded"), ("news", "overloaded")]
     assert len(node.region.slots[OWN].waiting) == MAX_WAITING + 2
+
+
+def test_stopped_key_with_ids_moves_once_unless_its_slot_comes_back() -> None:
+    node, leaving = Node(), PEER_KEYS[0]
+    node.with_ids = [OWN, leaving]
+    node.meet()
+    node.finish()
+    assert (node.announced, node.region.is_stopped(leaving)) == ({"b": [leaving]}, True)
+    assert [key for key, _ in node.region.leaving_slots("b")] == [leaving]
+    node.meet()
+    assert node.announced == {}
+    node.region.take_back(leaving)
+    node.meet()
+    assert (node.announced, node.processes) == ({"b": [leaving]}, {})
+
+
+def test_expected_stopped_key_is_not_listed_and_its_requests_wait() -> None:
+    node = Node()
+    node.meet()
+    node.region.on_announced("b", [OWN, OTHER], is_stopped=True)
+    node.finish()
+    node.send(OWN, request("repeated"))
+    assert (node.region.listed_keys(), node.processes) == ([], {})
+    for key in (OWN, OTHER):
+        node.region.on_slot("b", key, [], None)
+    assert (node.region.listed_keys(), node.processes[OWN].events) == ([OWN], ["repeated"])

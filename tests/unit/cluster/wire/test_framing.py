@@ -51,6 +51,7 @@ from meshrt.cluster.wire.messages import (
     TooLarge,
     Unregister,
     WaitingEntry,
+    WireIds,
     WireReason,
     WireSnapshot,
 )
@@ -75,6 +76,7 @@ SAMPLES: dict[Any, Any] = {
     WaitingEntry: WaitingEntry(NODE, 9, 3, 4, "", "stop", b"\x91\x01"),
     GroupName: GroupName("news", "Int"),
     WireSnapshot: WireSnapshot("saved", 7, 1, 2, b"\x01", True, True, (PublicationFloor(NODE, 4),)),
+    WireIds: WireIds(b"\x01", 1500, True),
     CallStatus: CallStatus.BAD_ARGUMENT,
     PidTriple: B,
     WireReason: WireReason("linked", "boom", A),
@@ -93,7 +95,7 @@ def sample_of(annotation: str) -> Any:
         "NameStatus": NameStatus, "SessionStatus": SessionStatus,
         "U64 | None": "u64", "Incarnation": Incarnation, "bytes": bytes,
         "ShardMember": ShardMember, "WaitingEntry": WaitingEntry, "GroupName": GroupName,
-        "WireSnapshot | None": WireSnapshot,
+        "WireSnapshot | None": WireSnapshot, "WireIds | None": WireIds,
         "CallStatus": CallStatus,
     }  # fmt: skip
     if annotation.startswith("tuple["):
