@@ -27,7 +27,7 @@ from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Snapshot
 from meshrt.cluster.sharding.request_ids import OpenRequest
 from meshrt.cluster.sharding.request_options import WithOptions, id_refusal
 from meshrt.cluster.sharding.router import Router
-from meshrt.cluster.sharding.samples import timer_problem
+from meshrt.cluster.sharding.samples import resource_problem
 from meshrt.cluster.sharding.services import Sharded
 from meshrt.cluster.sharding.stopped_ids import StoppedIds
 from meshrt.cluster.sharding.trial import Trial
@@ -130,7 +130,7 @@ class Instances:
                 saved.problem = str(error)
         if saved.problem is not None:
             return self._restore_unreadable(key, shard, saved, saved.problem)
-        if image.resources and self._returns_for_timer(key, saved, image):
+        if image.resources and self._returns_for_resource(key, saved, image):
             return None
         if self.has_dormancy and sharded.resume is None and Dormant.suits(image):
             return Dormant(self, key, shard, saved, image)
@@ -141,11 +141,11 @@ class Instances:
             self.trial.await_key(server)
         return server
 
-    def _returns_for_timer(self, key: Key, saved: Saved, image: Image) -> bool:
-        """Fail the trial if this build would drop a timer. Return whether the key goes back."""
+    def _returns_for_resource(self, key: Key, saved: Saved, image: Image) -> bool:
+        """Fail the trial if this build would drop a resource. Return whether the key goes back."""
         if self.trial.has_passed or saved.is_blocked or self.sharded.discards:
             return False
-        if (problem := timer_problem(self, image.resources)) is not None:
+        if (problem := resource_problem(self, image.resources)) is not None:
             self.trial.on_unreadable(self.sharded.title(key), problem)
         return problem is not None and self.trial.is_returning(self.sharded)
 

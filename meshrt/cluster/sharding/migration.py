@@ -64,10 +64,7 @@ def capture(
         resources.append(
             images.Subscribed(subscription.topic, subscription.joined, subscription.left, known)
         )
-    for watching, digest in watches.detach_all(me):
-        watch = watching.watch
-        data = encode_term((watch.key, watch.arguments, watch.presence, watching.watcher.rosters))
-        resources.append(images.Watching(watch.definition.full_name, data, watching.wrap, digest))
+    resources += [_copy_watching(*item) for item in watches.detach_all(me)]
     if me.number in node.monitor_messages:
         for name, replacement in node.monitor_messages[me.number].items():
             is_connected = node.cluster.node_monitors.is_connected(me.number, name)
@@ -91,6 +88,18 @@ def own_timers(me: Process) -> Iterator[images.OwnTimer]:
     for timer in scheduler.timers.by_receiver.get(me, ()):
         if isinstance(action := timer.action, Delivery):
             yield images.OwnTimer(timer.due, action.interval, timer.number, action.message)
+
+
+def watch_subscriptions(me: Process) -> Iterator[images.Watching]:
+    """Yield copies of the subscriptions of the key `me` to watches, without their last values."""
+    for watching in watches.SUBSCRIPTIONS.get(me, {}).values():
+        yield _copy_watching(watching, b"")
+
+
+def _copy_watching(watching: watches.Subscription, known: bytes) -> images.Watching:
+    watch = watching.watch
+    data = encode_term((watch.key, watch.arguments, watch.presence, watching.watcher.rosters))
+    return images.Watching(watch.definition.full_name, data, watching.wrap, known)
 
 
 def copy_timer(node: Node, timer: Timer) -> images.OutgoingTimer | None:
@@ -174,20 +183,22 @@ def restore(
                 _restore_watch(node, me, resource)
 
 
+def decode_watch(watching: images.Watching) -> tuple[Watch, Any]:
+    """Return the watch of a subscription and its rosters' stamps. Raises `UnreadableState`."""
+    if (definition := DEFINITIONS.get(watching.watch)) is None:
+        service, name, types = watching.watch
+        raise UnreadableState(f"this build has no {name}{types} in {service}")
+    *fields, rosters = decode_term(watching.data)
+    return Watch(definition, *fields), rosters
+
+
 def _restore_watch(node: Node, me: Process, watching: images.Watching) -> None:
-    service, name, types = watching.watch
-    problem = f"this build has no {name}{types} in {service}"
-    if (definition := DEFINITIONS.get(watching.watch)) is not None:
-        try:
-            *fields, rosters = decode_term(watching.data)
-            watch = Watch(definition, *fields)
-            # The watched key may have moved too, and must then wait for these.
-            watches.subscribe(me, watch, watching.wrap, watching.known).watcher.inherited = rosters
-        except (UnreadableState, Panic) as error:
-            problem = str(error)
-        else:
-            return
-    node.report(f"{me.key_pid} loses its subscription: {problem}")
+    try:
+        watch, rosters = decode_watch(watching)
+        # The watched key may have moved too, and must then wait for these.
+        watches.subscribe(me, watch, watching.wrap, watching.known).watcher.inherited = rosters
+    except (UnreadableState, Panic) as error:
+        node.report(f"{me.key_pid} loses its subscription: {error}")
 
 
 class _Exited(Pid):

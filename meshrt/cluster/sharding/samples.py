@@ -1,8 +1,9 @@
 """Samples: the copies of some keys with which a new node tests its build.
 
 The share of a new node may lack the keys that its build cannot use, or may be empty. Each peer
-therefore sends it some states, and an example of each kind of timer that it finds. The node decodes
-them, checks that it has the handlers of the timers, and runs `upgrade` without any effect.
+therefore sends it some states, and an example of each kind of timer and subscription that it
+finds. The node decodes them, checks that it has the handlers of the timers and the watches of the
+subscriptions, and runs `upgrade` without any effect.
 """
 
 from collections.abc import Generator, Iterable, Iterator
@@ -11,12 +12,13 @@ from itertools import islice
 from time import monotonic, time_ns
 from typing import Any, Final
 
-from meshrt.cluster.sharding import images
+from meshrt.cluster.sharding import images, migration
 from meshrt.cluster.sharding.images import Image, KeyTimer, UnreadableState
 from meshrt.cluster.sharding.instance import Dormant, KeyHost
 from meshrt.cluster.sharding.key_server import KeyServer, apply_to_state
 from meshrt.cluster.sharding.protocol.ownership import Key, shard_of
 from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot
+from meshrt.cluster.terms import stored
 from meshrt.cluster.terms.codec import UnknownType, Unsendable
 from meshrt.cluster.terms.primitives import ProtocolError, describe_unknown
 from meshrt.process.core import held_effects
@@ -31,11 +33,11 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 UPGRADE_TIMEOUT: Final = 60.0
 """The seconds after which the `upgrade` of a sample counts as hung."""
 
-# The numbers of keys that are chosen for their states, and for their timers.
-_STATES, _TIMER_KEYS = 8, 32
-# The search blocks the node, so it has limits: for its keys, and for the timers of each and of all.
-_SEARCHED_KEYS, _TIMERS_OF_A_KEY, _SEARCHED_TIMERS = 100_000, 10_000, 100_000
-# The number of timers of a key that count as new kinds, even if their handlers are the same.
+# The numbers of keys that are chosen for their states, and for their timers or subscriptions.
+_STATES, _RESOURCE_KEYS = 8, 32
+# The search blocks the node, so it has limits: for keys, and for the resources of each and of all.
+_SEARCHED_KEYS, _RESOURCES_OF_A_KEY, _SEARCHED_RESOURCES = 100_000, 10_000, 100_000
+# The number of resources of a key that count as new kinds, even if their handlers are the same.
 _EXAMPLES: Final = 10
 # The bytes from which the remaining keys are left out, in each of the two groups.
 _BYTES: Final = 1 << 20
@@ -44,25 +46,25 @@ _Chosen = list[tuple[KeyServer | Dormant, list[images.Resource]]]
 
 
 def take_samples(host: KeyHost) -> Iterator[tuple[Key, bytes]]:
-    """Yield some keys, each with a serialized image of its state and of some of its timers."""
+    """Yield some keys, each with a serialized image of its state and of some resources."""
     for group in () if host.trial.has_failed else _choose(host):
         size = 0
-        for instance, timers in group:
+        for instance, examples in group:
             state = instance.image.state if isinstance(instance, Dormant) else instance.state
             with suppress(Unsendable):
-                data = images.encode_image(host.node.terms, host.sharded, Image(state, timers, 0))
+                data = images.encode_image(host.node.terms, host.sharded, Image(state, examples, 0))
                 yield instance.key, data
                 if (size := size + len(data)) > _BYTES:
                     break
 
 
 def _choose(host: KeyHost) -> tuple[_Chosen, _Chosen]:
-    """Return the keys that have a new kind of timer, and some others. Changed ones come first."""
-    with_timers: _Chosen = []
+    """Return the keys that have a new kind of resource, and some others, changed ones first."""
+    with_resources: _Chosen = []
     changed: _Chosen = []
     unchanged: _Chosen = []
     kinds: set[object] = set()
-    budget = _SEARCHED_TIMERS
+    budget = _SEARCHED_RESOURCES
     for instance in islice(host.region.running.values(), _SEARCHED_KEYS):
         if not (
             isinstance(instance, Dormant)
@@ -71,34 +73,44 @@ def _choose(host: KeyHost) -> tuple[_Chosen, _Chosen]:
             continue
         examples: list[images.Resource] = []
         known = len(kinds)
-        if budget > 0 and len(with_timers) < _TIMER_KEYS and instance.has_timers:
-            for timer in instance.timers(_TIMERS_OF_A_KEY):
+        if budget > 0 and len(with_resources) < _RESOURCE_KEYS:
+            for resource in _resources_of(instance):
                 budget -= 1
-                if (kind := _kind_of(host, timer)) not in kinds or len(examples) < _EXAMPLES:
+                if (kind := _kind_of(host, resource)) not in kinds or len(examples) < _EXAMPLES:
                     kinds.add(kind)
-                    examples.append(timer)
+                    examples.append(resource)
         if len(kinds) > known:
-            with_timers.append((instance, examples))
+            with_resources.append((instance, examples))
         elif len(group := changed if instance.has_changed else unchanged) < _STATES:
             group.append((instance, examples))
-    return with_timers, (changed + unchanged)[:_STATES]
+    return with_resources, (changed + unchanged)[:_STATES]
 
 
-def _kind_of(host: KeyHost, timer: KeyTimer) -> object:
-    """Return a value that differs between timers of which a build may be able to use only one."""
-    match timer:
+def _resources_of(instance: KeyServer | Dormant) -> Iterator[KeyTimer | images.Watching]:
+    """Yield copies of a key's resources that depend on its build, up to a limit for each kind."""
+    if instance.has_timers:
+        yield from instance.timers(_RESOURCES_OF_A_KEY)
+    if isinstance(instance, KeyServer):
+        yield from islice(migration.watch_subscriptions(instance.process), _RESOURCES_OF_A_KEY)
+
+
+def _kind_of(host: KeyHost, resource: KeyTimer | images.Watching) -> object:
+    """Return a value that differs between resources of which a build may accept only one."""
+    match resource:
+        case images.Watching():
+            return resource.watch, resource.wrap
         case images.DelayedCast():
-            return timer.handler, *map(type, timer.arguments)
+            return resource.handler, *map(type, resource.arguments)
         case images.OwnTimer():
-            return type(timer.message)
+            return type(resource.message)
         case images.OutgoingTimer():
             with suppress(UnknownType, ProtocolError):
-                return type(host.node.terms.decode(timer.data))
+                return type(host.node.terms.decode(resource.data))
             return None
 
 
-def timer_problem(host: KeyHost, resources: Iterable[images.Resource]) -> str | None:
-    """Return why this build would drop one of the timers among `resources`, or None."""
+def resource_problem(host: KeyHost, resources: Iterable[images.Resource]) -> str | None:
+    """Return why this build would drop a timer or a subscription among `resources`, or None."""
     for resource in resources:
         if isinstance(resource, images.DelayedCast):
             _, name, types = resource.handler
@@ -114,6 +126,11 @@ def timer_problem(host: KeyHost, resources: Iterable[images.Resource]) -> str | 
                 return f"{describe_unknown(error.name)} in the message of a timer"
             except ProtocolError as error:
                 return f"the message of a timer is malformed ({error})"
+        elif isinstance(resource, images.Watching):
+            try:
+                migration.decode_watch(resource)
+            except stored.UnreadableState as error:
+                return f"it has a subscription, but {error}"
     return None
 
 
@@ -127,7 +144,7 @@ def check_sample(host: KeyHost, key: Key, data: bytes) -> None:
     except UnreadableState as error:
         trial.on_unreadable_sample(sharded.title(key), str(error))
         return
-    if (problem := timer_problem(host, image.resources)) is not None:
+    if (problem := resource_problem(host, image.resources)) is not None:
         trial.on_unreadable_sample(sharded.title(key), problem)
     elif image.upgrade is not None:
         _TrialUpgrade(host, key, image)

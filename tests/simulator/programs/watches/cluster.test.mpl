@@ -1,6 +1,6 @@
 # Subscribers on `web` and `app`, while other nodes come and go. Every node has keys.
 
-from Boards import Board, Event
+from Boards import Board, Event, Mirror
 from Machines import await_last, await_notes, count_watcher, dismiss, ids, metric, notes, on
 from Machines import page_watcher, run_on, settings, start, visitor
 
@@ -149,4 +149,28 @@ test("a subscriber follows a build whose value has another optional field") do
       await_all("web", "${n} ${n}")
     end
   end)
+end
+
+# Start a build with other types for the watch of the mirrors `keys`, which must stay subscribed.
+fn assert_trial_fails(keys :: List<Int>) do
+  start(["web"])
+  on("web", fn -> keys.map(Mirror.seen) end)
+  Timer.sleep(1000)
+  Sim.start("a", settings(), Sim.build(".changed"))
+  Timer.sleep(5000)
+  let status = Http.send(Http.build(:get, "http://a:9464/readyz")).unwrap().body
+  Test.assert(status.contains("it has a subscription, but this build has no watch share(Int)"))
+  Sim.stop("a")
+  on("web", fn -> keys.map(fn id -> Board.add(id, 1) end) end)
+  Sim.eventually("the mirrors have the new value", 60000, fn ->
+    on("web", fn -> keys.map(Mirror.seen).uniq() end) == [[0, 1]]
+  end)
+end
+
+test("a node that lacks the watch of a key's subscription returns the key, and is not ready") do
+  Sim.run(fn -> assert_trial_fails(ids()) end)
+end
+
+test("a node that lacks the watch of a key's subscription is not ready with an empty share") do
+  Sim.run(fn -> assert_trial_fails([0]) end)
 end
