@@ -31,6 +31,8 @@ class Cause(IntEnum):
     """The client's token does not permit the request."""
     BLOCKED = 13
     """The receiver's build cannot read the state of the key."""
+    INIT_PANICKED = 17
+    """The `init` of a key or an entity, or the `upgrade` of an entity, has panicked."""
     OVERLOADED = 4
     """Too many requests are waiting."""
     NO_ROOM = 12
@@ -62,7 +64,10 @@ class Cause(IntEnum):
 _CAUSES: Final = {cause.value: cause for cause in Cause}
 
 _REFUSALS: Final = frozenset(
-    {Cause.REFUSED, Cause.INCOMPATIBLE, Cause.UNAUTHENTICATED, Cause.FORBIDDEN, Cause.BLOCKED}
+    {
+        *(Cause.REFUSED, Cause.INCOMPATIBLE, Cause.UNAUTHENTICATED, Cause.FORBIDDEN),
+        *(Cause.BLOCKED, Cause.INIT_PANICKED),
+    }
 )
 _UNHANDLED: Final[dict[Cause, Variant]] = {
     **dict.fromkeys((Cause.OVERLOADED, Cause.NO_ROOM), call_error.Overloaded),
@@ -113,7 +118,7 @@ class Failure(NamedTuple):
 
     @property
     def is_refusal(self) -> bool:
-        """Whether the handler has not run, and the same request would be refused again."""
+        """Whether the handler has not run, and a repetition is likely to be refused too."""
         return self.cause in _REFUSALS
 
     @property

@@ -28,6 +28,7 @@ def copies(error: Exception) -> list[Exception]:
         (Cause.PANICKED, python.CallRejected, "Crashed"),
         (Cause.REFUSED, python.CallRejected, "Refused"),
         (Cause.BLOCKED, python.CallRejected, "Refused"),
+        (Cause.INIT_PANICKED, python.CallRejected, "Refused"),
         (Cause.EXITED, python.CallInDoubt, "Crashed"),
         (Cause.TIMEOUT, python.CallInDoubt, "Timeout"),
         (Cause.NO_CONNECTION, python.CallInDoubt, "NoConnection"),

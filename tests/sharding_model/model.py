@@ -338,7 +338,8 @@ class _PhaseRules(Facts):
             if not is_sender_gone:
                 yield f"no outcome: {request}"
         elif request.key == "room-1":
-            if request.is_call and self._is_safe(request) and "in init" not in request.error:
+            is_refused = request.error.startswith("Refused") and "in init" in request.error
+            if request.is_call and self._is_safe(request) and not is_refused:
                 yield f"failed init: {request} had the outcome {request.error!r}"
         elif self._is_safe(request):
             if request.error and not self._is_failure_planned(request):

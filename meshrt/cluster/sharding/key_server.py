@@ -29,7 +29,7 @@ from meshrt.cluster.sharding.protocol.slots import Saved, Snapshot
 from meshrt.cluster.sharding.recovery import Backoff, stop_linked
 from meshrt.cluster.sharding.request_ids import OpenRequest, RequestIds
 from meshrt.cluster.sharding.stand_in import Rejection, StandIn
-from meshrt.process.behaviours.call_failure import exit_failure, panic_failure
+from meshrt.process.behaviours.call_failure import exit_failure, init_failure, panic_failure
 from meshrt.process.behaviours.service import (
     STOP,
     DeferredRequest,
@@ -769,8 +769,12 @@ class KeyServer(Server):
         discard(process.number)
         if reason is not PROGRAM_END:
             stop_linked(process)
+        has_init_panicked = not self.has_state and self._image is None and reason.kind == "error"
         for request in self.pending:
-            if getattr(getattr(request, "client", None), "is_open", False):
+            if has_init_panicked:
+                self.forget(request)
+                request.fail(init_failure(reason))
+            elif getattr(getattr(request, "client", None), "is_open", False):
                 request.fail(exit_failure(reason))
         # The removal of the state is no change.
         self.has_state = False

@@ -13,6 +13,7 @@ REDIRECTED: Final = 1
 """The request has had no effect, and its sender should try another node."""
 
 PANICKED: Final = Cause.PANICKED.value
+INIT_PANICKED: Final = Cause.INIT_PANICKED.value
 REFUSED: Final = Cause.REFUSED.value
 OVERLOADED: Final = Cause.OVERLOADED.value
 UNAVAILABLE: Final = Cause.UNAVAILABLE.value

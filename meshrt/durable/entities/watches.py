@@ -71,7 +71,7 @@ class EntityWatch(Definition):
         except CallFailed as failure:
             if failure.cause != PANICKED or failure.crash_site:
                 raise
-            # A panic of `init` has a crash site, so the body has exceeded the timeout of a turn.
+            # A panic has a crash site, so the body has exceeded the timeout of a turn.
             return Panicked(failure.text, "")
 
     def parked(self, key: Key) -> Iterable[Poll]:

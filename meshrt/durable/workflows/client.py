@@ -230,7 +230,7 @@ def is_transient(failure: CallFailed, driver: Driver) -> bool:
     """Return whether a request has failed for a reason other than its contents."""
     if failure.cause == statuses.REFUSED:
         return bool(driver.store_error or driver.store_conflict)
-    return failure.cause != statuses.PANICKED
+    return failure.cause not in (statuses.PANICKED, statuses.INIT_PANICKED)
 
 
 def read_record[T](

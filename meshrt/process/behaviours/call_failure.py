@@ -23,6 +23,11 @@ def panic_failure(reason: Reason) -> Failure:
     return Failure(Cause.PANICKED, reason.text, reason.crash_site)
 
 
+def init_failure(reason: Reason) -> Failure:
+    """Return the failure of a call whose key has not started, because its `init` has panicked."""
+    return Failure(Cause.INIT_PANICKED, f"`init` has panicked: {reason.text}", reason.crash_site)
+
+
 class CallFailed(Panic):
     """The panic of a process whose call has failed, which `Service.attempt` catches.
 

@@ -17,6 +17,7 @@ from typing import Any, Final, NamedTuple
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.protocol import (
     INCOMPATIBLE,
+    INIT_PANICKED,
     LARGE_REQUEST,
     OK,
     OVERLOADED,
@@ -296,7 +297,7 @@ class Caller:
             call.route = None
             self._resent.discard(number)
             self.is_waiting = True
-        elif REDIRECTED < status <= OVERLOADED or status == INCOMPATIBLE:
+        elif REDIRECTED < status <= OVERLOADED or status in (INCOMPATIBLE, INIT_PANICKED):
             call.route = None
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
             call.crash_site = site.decode(errors="replace")

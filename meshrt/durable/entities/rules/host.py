@@ -153,7 +153,7 @@ class Host:
     def _deliver_reply(self, turn: Turn) -> None:
         request = turn.request
         data = turn.data
-        if turn.crash_site and turn.status == protocol.PANICKED:
+        if turn.crash_site and turn.status in (protocol.PANICKED, protocol.INIT_PANICKED):
             data += protocol.SITE_SEPARATOR + turn.crash_site.encode(errors="replace")
         if turn.message is not None:
             self.inbox.on_message_done(turn.message, turn.status)

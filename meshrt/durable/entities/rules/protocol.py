@@ -37,6 +37,7 @@ REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
 OK: Final = statuses.OK
 REDIRECTED: Final = statuses.REDIRECTED
 PANICKED: Final = statuses.PANICKED
+INIT_PANICKED: Final = statuses.INIT_PANICKED
 REFUSED: Final = statuses.REFUSED
 OVERLOADED: Final = statuses.OVERLOADED
 # A refusal because of the owner's build. Only a request of a client gets it.

@@ -20,6 +20,7 @@ from meshrt.cluster.terms.stored import (
 from meshrt.cluster.wire.statuses import MATCH_BUILDS
 from meshrt.durable.entities.rules.protocol import (
     INCOMPATIBLE,
+    INIT_PANICKED,
     LARGE_REQUEST,
     MAX_NAME,
     MAX_REPLY,
@@ -49,7 +50,7 @@ from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.system.crash.report import crash_site
+from meshrt.system.crash.report import crash_site, message_of
 from meshrt.system.redaction import abbreviate
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
@@ -417,6 +418,9 @@ class Turn:
             return
         except Exception as failure:
             self._note_crash(failure, state)
+            if state is ABSENT or state.upgrade is not None:
+                function = "init" if state is ABSENT else "upgrade"
+                self.fail(f"`{function}` has panicked: {message_of(failure)}", INIT_PANICKED)
             raise
         self._complete(state, result)
         if behaviour.view is not None:

@@ -193,7 +193,8 @@ end
 
 test("a panic in init, a cast or a receive arm undoes its effects") do
   simulate(fn ->
-    assert_eq(Service.attempt(fn -> Box.take(-2) end), Err(Crashed("broken handler")))
+    let refusal = Refused("`init` has panicked: broken handler")
+    assert_eq(Service.attempt(fn -> Box.take(-2) end), Err(refusal))
     Box.take(-1)
     Box.start(1, fn -> Box.put(0, 1) end, true)
     Box.start(1, fn -> Box.put(0, 2) end, false)

@@ -134,7 +134,7 @@ test("requests behind a stop reach the next process") do
     assert_eq(count, 12)
     assert_eq(
       on_web(fn -> Service.attempt(fn -> Cell.add(-1, 0) end) end),
-      Err(Crashed("a negative key"))
+      Err(Refused("`init` has panicked: a negative key"))
     )
     assert(on_web(fn -> Cell.itself(3, 3) end))
     assert_eq(on_web(Cell.keys), [1, 3])

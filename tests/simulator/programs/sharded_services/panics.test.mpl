@@ -104,7 +104,8 @@ test("a panic in init fails the queued calls") do
     Sim.allow_panic("broken init")
     let add = fn n -> Service.attempt(fn -> Room.add(-1, n) end) end
     let ms = duration(fn ->
-      assert_eq(Job.map([1, 2, 3], add).uniq(), [Ok(Err(Crashed("broken init")))])
+      let refusal = Refused("`init` has panicked: broken init")
+      assert_eq(Job.map([1, 2, 3], add).uniq(), [Ok(Err(refusal))])
     end)
     assert_eq((ms < 200, Room.keys()), (true, []))
   end)

@@ -243,7 +243,8 @@ class Node:
             try:
                 next(turn.run(turn), None)
             except Panic as failure:
-                turn.fail(failure.message)
+                if turn.status == protocol.OK:
+                    turn.fail(failure.message)
             owner.finish(turn, self.now())
         owner.ready += held
 

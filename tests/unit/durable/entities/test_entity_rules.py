@@ -8,6 +8,7 @@ from meshrt.cluster.terms.stored import encode_term
 from meshrt.durable.entities import writer
 from meshrt.durable.entities.rules import owner, protocol, replies
 from meshrt.durable.entities.rules.protocol import (
+    INIT_PANICKED,
     OK,
     OVERLOADED,
     PANICKED,
@@ -29,6 +30,7 @@ from meshrt.durable.store.interface import (
 from meshrt.durable.store.opening import MemoryStore
 from meshrt.durable.store.sqlite import store as sqlite
 from meshrt.durable.store.tables import PURGE_LIMIT
+from meshrt.values.panic import Panic
 from tests.support.environment import only_variables
 from tests.unit.durable.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
 from tests.unit.durable.entities.entity_cluster import Cluster, Node, behaviour, complete
@@ -378,6 +380,20 @@ def test_upgrade_applies_on_load_and_rewrite_stores_it(cluster: Cluster, node: N
     assert rows(cluster)[0].state_type == "State"
     assert ask(node, REWRITE)[0] == OK
     assert (rows(cluster)[0].state_type, cluster.stored(BOX)) == ("Newer", ("new", 1))
+
+
+def test_panic_in_upgrade_refuses_the_call(cluster: Cluster, node: Node) -> None:
+    def upgrade(_turn: Turn, _old: object) -> None:
+        raise Panic("too old")
+
+    ask(node, "add", 1)
+    node.kill()
+    newer = behaviour("Box", (), **HANDLERS)
+    newer.state_type, newer.upgrades = "Newer", {"State": upgrade}
+    node = cluster.start("n1", newer)
+    call = node.call(BOX, "get")
+    assert cluster.outcome(call) == (INIT_PANICKED, "`upgrade` has panicked: too old")
+    assert call.crash_site
 
 
 @pytest.mark.parametrize("unrepeatable", ["init", "upgrade"])

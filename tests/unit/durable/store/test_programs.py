@@ -99,7 +99,8 @@ def test_upgrade_rewrites_the_states_of_a_built_program(tmp_path: Path) -> None:
         program.communicate("\n")
     report = json.loads(done.stdout)
     assert done.returncode == 1 and [each["upgraded"] for each in report["types"]] == [599]
-    assert report["failed"] == [{"type": "Main.Cart", "key": 0, "error": "division by zero"}]
+    error = "`upgrade` has panicked: division by zero"
+    assert report["failed"] == [{"type": "Main.Cart", "key": 0, "error": error}]
     assert (again["rewritten"], again["failed"]) == (599, report["failed"])
     assert "state: Main.Totals { share: 300 }\n" in shown
     counts = json.loads(meshc("entities", "list", "--json").stdout)["types"]

@@ -67,6 +67,7 @@ def test_lost_reply_is_retained_until_the_journal_has_it(program: Program) -> No
         (protocol.UNAVAILABLE, "retrying"),
         (protocol.OVERLOADED, "retrying"),
         (protocol.PANICKED, "blocked"),
+        (protocol.INIT_PANICKED, "blocked"),
         (protocol.REFUSED, "blocked"),
     ],
 )
