@@ -31,8 +31,10 @@ def send_or_hold(f: Lowerer, pid: ast.expr, message: ast.expr, out: Statements) 
     f.save(values, out)
     sent = py.call(Sending(values[0], "send", LOAD, **py.place), [values[1]])
     held = py.call(f.runtime(_MODULE, "send_held"), values)
-    is_plain = py.compare(py.attribute(_running(f), "key_pid"), "is", py.constant(None))
-    out.append(py.if_(is_plain, [py.expression(sent)], [py.expression(held)]))
+    is_key = py.compare(py.attribute(_running(f), "key_pid"), "is not", py.constant(None))
+    # The turn of an entity holds a send only if it already has a queue.
+    may_hold = py.any_of([is_key, py.name(f.runtime(_MODULE, "HELD"))])
+    out.append(py.if_(may_hold, [py.expression(held)], [py.expression(sent)]))
     return py.constant(None)
 
 

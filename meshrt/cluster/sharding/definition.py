@@ -50,7 +50,7 @@ from meshrt.process.behaviours.service import (
     Service,
 )
 from meshrt.process.behaviours.service_receive import ReceivingService
-from meshrt.process.core.held_effects import HELD, held_effects, perform, release
+from meshrt.process.core.held_effects import HELD, held_messages, perform, release
 from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process, current
@@ -186,7 +186,7 @@ class ShardedService(ReceivingService):
                     else _invocation(handler.full_name, values, id, after)
                 )
                 router, name, shard = program_driver().router, self.stored_name, checked_shard(key)
-                if (held := held_effects()) is None:
+                if (held := held_messages(is_cast_to_key=True)) is None:
                     router.cast(name, key, shard, invoke)
                 else:
                     router.admit(name, shard, values)

@@ -34,6 +34,7 @@ from meshrt.process.behaviours.job import NEEDS_IDS
 from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
+from meshrt.process.core.held_effects import HELD, discard
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import is_quiescent, when_quiescent
@@ -565,6 +566,8 @@ class Driver:
 
     def _on_exit(self, turn: Turn, process: Process) -> None:
         del RUNNING[process], self._processes[turn]
+        if HELD:
+            discard(process.number)
         scheduler.timers.cancel(self._turn_timers.pop(turn))
         if (message := turn.message) is not None and not is_quiescent(process):
             self._lingering.add(message.id)
@@ -673,4 +676,6 @@ def _run_inline(turn: Turn) -> None:
         scheduler.hooks.stop(request)
     finally:
         del RUNNING[None]
+        if HELD:
+            discard(0)
         scheduler.running = running

@@ -11,6 +11,10 @@ still holds. Preemption releases nothing, because the outcome must not depend on
 
 A release never waits and never fails, so no exit signal can separate the new state from a part of
 its effects. An operation checks its values and waits for a full connection before it is held.
+
+The turn of an entity has such a queue from its first cast to a key. Its later sends and casts to
+services join the queue, so that they do not overtake that cast. The turn releases the queue when it
+succeeds. It cannot wait for the commit, because the calls of the next turn do not.
 """
 
 from collections.abc import Callable, Generator
@@ -52,7 +56,13 @@ class HeldEffects:
 
 
 HELD: Final[dict[int, HeldEffects]] = per_run({})
-"""The queue of each key that has one, by process number. Hot paths test it before `release`."""
+"""The queue of each key or turn that has one, by process number, which is 0 for an inline turn.
+
+Hot paths test it before `release`.
+"""
+
+TURNS: Final[dict[object, Any]] = per_run({})
+"""The running turns of entities, by process. The entity runtime maintains it."""
 
 RELEASING: Final[list[None]] = per_run([])
 """A flag that is non-empty during a release, in which a full connection parks no process."""
@@ -71,6 +81,17 @@ def held_effects() -> HeldEffects | None:
     return held
 
 
+def held_messages(*, is_cast_to_key: bool = False) -> HeldEffects | None:
+    """Return the queue for a send or a cast of the running key or turn, or None to send at once."""
+    me = scheduler.running
+    if me not in TURNS or RELEASING:
+        return held_effects()
+    number = 0 if me is None else me.number
+    if is_cast_to_key and number not in HELD:
+        HELD[number] = HeldEffects()
+    return HELD.get(number)
+
+
 def perform(function: Callable[..., object], *arguments: object) -> None:
     """Call `function(*arguments)` at the next release of a key, and at once in other processes."""
     if (held := held_effects()) is None:
@@ -81,8 +102,8 @@ def perform(function: Callable[..., object], *arguments: object) -> None:
 
 @preemption_point
 def send_held(pid: Pid, message: object) -> None:
-    """Send a message of the program. Generated code calls this if the running process is a key."""
-    if (held := held_effects()) is not None and pid.admit(message):
+    """Send a message of the program. Generated code calls this if the sender may hold it."""
+    if (held := held_messages()) is not None and pid.admit(message):
         held.add(pid.send, message)
     else:
         pid.send(message)
@@ -123,7 +144,7 @@ def releasing(function: Callable[..., Any], *, suspends: bool) -> Callable[..., 
         if HELD:
             release()
         result = function(*arguments, **options)
-        if suspends and getattr(arguments[0], "key_pid", None) is not None:
+        if suspends and (getattr(arguments[0], "key_pid", None) or arguments[0] in TURNS):
             return _release_after(result)
         return result
 

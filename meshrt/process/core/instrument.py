@@ -25,7 +25,7 @@ class ProcessInstrument(Protocol):
         """Handle the start of `Process.trio`, whose function is asynchronous."""
 
     def effect_held(self, process: Pid, work: Work) -> Work:
-        """Handle an effect that the key `process` performs later, when it releases its queue."""
+        """Handle an effect that a key or a turn performs later, when `process` releases it."""
 
 
 INSTRUMENTS: Final[list[ProcessInstrument]] = per_run([])

@@ -9,7 +9,7 @@ from typing import Any
 import trio
 
 from meshrt.process.core.dead_letters import send_from, sender_site
-from meshrt.process.core.held_effects import held_effects, send_held
+from meshrt.process.core.held_effects import held_messages, send_held
 from meshrt.process.core.message_types import with_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
@@ -55,7 +55,7 @@ class PidHandle:
             _deliver(self.pid, mesh_message)
             return
         pid = self.pid
-        if is_in_scheduler and held_effects() is not None:
+        if is_in_scheduler and held_messages() is not None:
             send_held(pid, mesh_message)
             return
         send: Callable[[object], None] = pid.send

@@ -47,8 +47,8 @@ from meshrt.durable.store.interface import (
 )
 from meshrt.durable.store.shards import shard_of
 from meshrt.process.behaviours.job import owners
+from meshrt.process.core.held_effects import HELD, TURNS, release
 from meshrt.process.core.process import Process
-from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.crash.report import crash_site, message_of
 from meshrt.system.redaction import abbreviate
@@ -361,6 +361,8 @@ class Turn:
             raise
         if self.behaviour.view is not None:
             self._evaluate_view(None, self.behaviour.view)
+        if HELD and 0 in HELD:
+            self._release_held()
 
     @preemptible_passthrough
     def _decode(self, state: State) -> bool:
@@ -425,6 +427,19 @@ class Turn:
         self._complete(state, result)
         if behaviour.view is not None:
             self._evaluate_view(me, behaviour.view)
+        if HELD and me.number in HELD:
+            self._release_held()
+
+    def _release_held(self) -> None:
+        """Send the held casts to keys if the turn has succeeded. The driver discards the others."""
+        if self.status == OK and self.changes_row:
+            try:
+                # The commit would find an unstorable state only after the casts have left.
+                self.after.encode()
+            except Panic as failure:
+                self.fail(failure.message)
+        if self.status == OK:
+            release()
 
     @preemptible_passthrough
     def _evaluate_view(self, me: Any, view: View) -> None:
@@ -659,7 +674,7 @@ class Turn:
             raise Panic(f"the {description} of one turn exceed {_MAX_WRITE_BYTES >> 20} MiB")
 
 
-RUNNING: Final[dict[object, Turn]] = per_run({})
+RUNNING: Final[dict[object, Turn]] = TURNS
 """The running turns by process. An inline turn runs outside of any process, so its key is None."""
 
 
