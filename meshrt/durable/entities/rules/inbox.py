@@ -238,13 +238,11 @@ class Inbox:
             has_more_casts = len(messages) >= fetch.limit or key in skipped_casts
             has_more_timers = len(due) >= fetch.limit or key in skipped_timers
             stalled = released_by_key.get(key, [])
-            postponed = set[int]()
+            postponed = []
             if has_more_casts:
                 # A timer must not overtake the older casts that are still in the store.
                 due = [timer for timer in due if messages and timer.id < messages[-1].id]
-                postponed = {
-                    cast.id for cast in stalled if not messages or cast.id > messages[-1].id
-                }
+                postponed = [cast for cast in stalled if not messages or cast.id > messages[-1].id]
             if due and (entity := self._owner.entities.get(address)) is not None:
                 finished = entity.finished
                 due = [timer for timer in due if not any(t.cancels(timer.timer) for t in finished)]
@@ -255,7 +253,8 @@ class Inbox:
                 ids = {cast.id for cast in stalled}
                 due = [timer for timer in due if timer.id not in ids]
                 by_id = {cast.id: cast for cast in messages + stalled}
-                messages = [by_id[id_] for id_ in sorted(by_id.keys() - postponed)]
+                ready = by_id.keys() - {cast.id for cast in postponed}
+                messages = [by_id[id_] for id_ in sorted(ready)]
             for message in messages + due:
                 if release.barriers and (channel := channel_of(message)) in release.barriers:
                     if message.id == release.barriers[channel]:
