@@ -24,6 +24,19 @@ from depot import Ledger
 Ledger.add("ann", "from Python")
 """
 
+# The report of the depot once all of its stored work has finished.
+FINISHED = """\
+state: true
+casts: [first, second], timers: [due]
+approved: Ok(7)
+cancelled: Err(Cancelled)
+parent: Ok(8)
+refunds: [cancelled]
+shipped: [a, b]
+stream: [Emitted(quoted)]
+view: [3]
+"""
+
 
 class Depot(Program):
     """A node that runs `DEPOT`."""

@@ -22,9 +22,8 @@ from meshrt.durable.store.tables import SqlStore
 from tests.store.stores import Store, joined, using
 from tests.support import forking
 from tests.support.cockroach import distributed
-from tests.upgrade.depot_nodes import CRATE, DEPOT, STORED_TOKEN, Depot, meshc
+from tests.upgrade.depot_nodes import CRATE, DEPOT, FINISHED, STORED_TOKEN, Depot, meshc
 from tests.upgrade.stores import STORES, renew_request_ids, restore, unpack
-from tests.upgrade.test_stored_releases import FINISHED
 
 # The statement with which Mesh 0.6.0 joins, without its conditions.
 OLD_JOIN = "INSERT INTO ~members SELECT 9, 'old', '[]', 0, 0, 0, 9, '[]', '[]', ''"

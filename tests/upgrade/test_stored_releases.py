@@ -7,22 +7,10 @@ import pytest
 
 from tests.store.stores import Store
 from tests.support import forking
-from tests.upgrade.depot_nodes import CRATE, STORED_TOKEN, Depot, meshc
+from tests.upgrade.depot_nodes import CRATE, FINISHED, STORED_TOKEN, Depot, meshc
 from tests.upgrade.stores import STORES, renew_request_ids, restore
 
 pytestmark = pytest.mark.slow
-
-FINISHED = """\
-state: true
-casts: [first, second], timers: [due]
-approved: Ok(7)
-cancelled: Err(Cancelled)
-parent: Ok(8)
-refunds: [cancelled]
-shipped: [a, b]
-stream: [Emitted(quoted)]
-view: [3]
-"""
 
 
 @pytest.mark.parametrize("release", ["0.5.0", "0.6.0"])
