@@ -172,5 +172,6 @@ test("a node that lacks the watch of a key's subscription returns the key, and i
 end
 
 test("a node that lacks the watch of a key's subscription is not ready with an empty share") do
-  Sim.run(fn -> assert_trial_fails([0]) end)
+  # This key stays on `web`, so only its sample reaches the new node.
+  Sim.run(fn -> assert_trial_fails([6]) end)
 end
