@@ -776,7 +776,7 @@ class KeyServer(Server):
                 request.fail(init_failure(reason))
             elif getattr(getattr(request, "client", None), "is_open", False):
                 request.fail(exit_failure(reason))
-        # The removal of the state is no change.
+        # Removing the state must not mark the key as changed.
         self.has_state = False
         super().on_exit(process)
         snapshot = self._snapshot or stopped(self, [])
