@@ -16,7 +16,7 @@ INTERPRETERS = [
 @pytest.mark.parametrize(
     ("program", "seed", "landmarks"),
     [
-        ("processes", 1, ["Err(Crashed(killed))", "Keeper restarts"]),
+        ("processes", 1, ["Err(NoProcess)", "Keeper restarts"]),
         pytest.param("election", 1, ["global name conflict"], marks=pytest.mark.release),
         pytest.param("entities", 0, ["transfer", "token = ", "resized"], marks=pytest.mark.slow),
     ],

@@ -162,7 +162,7 @@ class Machine:
             await self.store.join(Member(_PEER, "peer", ()))
             await self._mark_member(peer)
             try:
-                return await compat_store._compare(None, build.stored_contract, "")
+                return await compat_store._compare(None, build.stored_contract, {}, "")
             finally:
                 await self.store.evict(_PEER, 0)
 

@@ -125,7 +125,7 @@ def _remove_wake_up() -> None:
         _module("durable.entities.rules.long_polls").LongPolls.take_ready = lambda *arguments: []
     else:
         watches = _module("cluster.sharding.watches")
-        watches._WatchedServer.state = watches._STATE
+        watches._WatchedServer.on_new_state = lambda self: None
 
 
 def _remove_digest() -> None:

@@ -54,7 +54,8 @@ fn check_draft() do
   Sim.eventually("the run completes", 600000, fn -> not Sim.notes("draft").is_empty() end)
   assert_eq(Sim.notes("draft").values().uniq(), ["${(0..60).to_list()}"])
   let numbers = Sim.history("attempt").map(fn ((_, text)) -> text.to_int().unwrap() end)
-  assert_eq(numbers, numbers.uniq().sort())
+  # An attempt on a paused node can begin after its successor.
+  assert_eq(numbers, numbers.uniq())
   numbers.length()
 end
 
@@ -79,6 +80,7 @@ test("the number grows after a crash and after a deployment") do
     Sim.eventually("the second attempt begins", 60000, has_begun(2))
     Timer.sleep(Random.int(0..2000))
     Sim.deploy("a", node)
-    assert_eq(check_draft(), 3)
+    check_draft()
+    assert_eq(Sim.history("attempt").map(fn ((_, text)) -> text end), ["1", "2", "3"])
   end)
 end

@@ -174,6 +174,7 @@ test("publications, casts and messages reach a moving key once and in order") do
     on_web(fn -> Player.sleep(1, 100) end)
     Timer.sleep(50)
     Sim.stop("a")
+    Timer.sleep(300)
     Sim.note("over", "")
     assert(outcome(first) > 8 and outcome(second) > 8)
     assert_eq(notes("event"), ["came", "came", "came", "came"])

@@ -6,7 +6,8 @@ end
 @sharded service Room do
   fn init(_name :: String) = Board { points: 0 }
 
-  call Score() :: Int do |board|
-    (Board { points: board.points + 1 }, 0)
+  # A literal that reads nothing of the state resets the fields of other builds.
+  call Score() :: Int do |_|
+    (Board { points: 1 }, 0)
   end
 end
