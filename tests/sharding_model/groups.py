@@ -52,8 +52,10 @@ def _check_events(
     facts: Facts, rooms: list[Life], subscriber: Node | Life, events: list[GroupEvent]
 ) -> Iterator[str]:
     known: set[Life] = set()
+    # Each copy of a restored key gets its own events.
+    may_have_copies = facts.long_stalls and len({event.node for event in events}) > 1
     for event in events:
-        if event.time in facts.phase:
+        if event.time in facts.phase and not may_have_copies:
             is_excused = isinstance(subscriber, Node) and not (
                 subscriber.passed < event.time < subscriber.stopped
             )

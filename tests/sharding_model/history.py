@@ -152,8 +152,8 @@ class Life:
         kept: list[Turn] = self.turns[-1:]
         earlier = self.turns[:-1]
         while causes := [turn for turn in earlier if turn.next_version == kept[-1].version]:
-            own = [turn for turn in causes if turn.node is kept[-1].node]
-            kept.append((own or causes)[-1])
+            previous = [turn for turn in earlier if turn.node is kept[-1].node][-1:]
+            kept.append(previous[0] if previous and previous[0] in causes else causes[-1])
             earlier = earlier[: earlier.index(kept[-1])]
         self.abandoned = [turn for turn in self.turns if turn not in kept]
         self.turns = kept[::-1]

@@ -146,7 +146,8 @@ def _check_terminations(history: History, life: Life) -> Iterator[str]:
     used = max((turn.request.time for turn in life.turns if turn.request), default=life.started)
     for time in life.terminations:
         is_idle = life.key.startswith("booth") and time - used >= _IDLE_TIME - PRECISION
-        has_cause = is_idle or life.has_quit() or _may_be_stranded(history, time)
+        has_quit = any(turn.action == "stop" for turn in life.turns + life.abandoned)
+        has_cause = is_idle or has_quit or _may_be_stranded(history, time)
         # The other copy of a life that a stranded host has restored may continue.
         is_final = time >= last and len(life.terminations) == 1
         if not has_cause or not (is_final or _is_partitioned(history, time)):
@@ -367,6 +368,8 @@ class _PhaseRules(Facts):
 
     def _check_request_on_side(self, request: Request) -> Iterator[str]:
         if request.time > self.split.end - PROMPT or request.target:
+            return
+        if not any(node.is_host for node in self._side(request.node)):
             return
         if not request.runs and not self._is_behind_slow_handler(request):
             yield f"no takeover: {request} did not run on its side"
