@@ -412,7 +412,7 @@ end
 
 test("an interruption undoes the effects that its handler holds") do
   simulate(fn ->
-    let settings = %{"MESH_NODE_ROLES" => "host", "MESH_SHUTDOWN_TIMEOUT_MS" => "200"}
+    let settings = %{"MESH_NODE_ROLES" => "host", "MESH_SHUTDOWN_TIMEOUT_MS" => "400"}
     Sim.start("a", settings, Node.start_from_env)
     start([])
     host("b")

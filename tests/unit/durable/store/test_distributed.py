@@ -650,6 +650,6 @@ def test_frequent_statements_use_their_indexes_when_the_statistics_are_empty(
                 )
             )
     assert scanned == {
-        *("casts", "due_by_key", "due_by_shard", "timers"),
+        *("casts", "due_by_key", "due_by_shard", "stalled", "timers"),
         *("runs_by_state", "runs_by_parent", "runs_by_lane", "runs_by_limiter"),
     }
