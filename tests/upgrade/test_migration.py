@@ -9,9 +9,9 @@ from contextlib import aclosing
 from pathlib import Path
 from typing import Any
 
-import psycopg
 import pytest
 import trio
+lazy import psycopg
 
 from meshrt.durable.store import migration, schema
 from meshrt.durable.store.bulk.contents import PREVIOUS_MESSAGES, STATES
