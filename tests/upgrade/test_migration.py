@@ -111,7 +111,8 @@ def test_migration_fences_the_old_members_and_keeps_them_from_joining(old: Store
     migrate(old)
     assert old.sql("SELECT id FROM ~members") == []
     assert old.sql("SELECT DISTINCT owner, released FROM ~claims") == [(None, 0)]
-    with pytest.raises((sqlite3.OperationalError, psycopg.errors.NotNullViolation)):
+    refusal = sqlite3.OperationalError if old.is_sqlite else psycopg.errors.NotNullViolation
+    with pytest.raises(refusal):
         old.sql(OLD_JOIN)
 
 
