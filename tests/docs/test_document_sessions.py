@@ -54,7 +54,7 @@ def sql_shells(postgres: str) -> Iterator[dict[str, str]]:
 
 def case(document: Path) -> object:
     """Return the test case of a document, in its tier."""
-    if document.name in ("05-clusters.md", "19-web-and-data.md"):
+    if document.name in ("06-clusters.md", "19-web-and-data.md"):
         return pytest.param(document, id=document.name)
     marks = pytest.mark.external if document.name in NEEDED else pytest.mark.slow
     return pytest.param(document, id=document.name, marks=marks)
@@ -75,7 +75,7 @@ def test_shell_session_prints_the_documented_output(
         shell.environment["DATABASE_URL"] = request.getfixturevalue("postgres")
     with reserved_ports(len(PORTS)) as free, closing(shell):
         ports = dict(zip(PORTS, map(str, free), strict=True))
-        if document in ONE_CLUSTER or document.name in ("05-clusters.md", "08-entities.md"):
+        if document in ONE_CLUSTER or document.name in ("06-clusters.md", "05-entities.md"):
             ports |= shell.reserve_cluster_ports()
 
         if document.name == "07-application.md":

@@ -334,7 +334,7 @@ EXECUTED = {
         *("docs/guide/21-projects-and-tools.md", "docs/how-to/python.md", "docs/how-to/django.md"),
         *("docs/how-to/python-steps.md", "docs/how-to/streams.md"),
     },
-    "html": {"docs/guide/06-sharded-services.md"},
+    "html": {"docs/guide/08-watches-and-sharded-services.md"},
     "lua": {"docs/how-to/editors.md"},
     "json": {"docs/guide/21-projects-and-tools.md"},
     "peg": {"docs/reference/grammar.md"},

@@ -271,7 +271,7 @@ def test_post_whose_response_is_lost_applies_once(browser: Browser, tmp_path: Pa
 
 @pytest.mark.external
 def test_page_of_the_guide_shows_lines_and_users(browser: Browser, tmp_path: Path) -> None:
-    blocks = BLOCKS[ROOT / "docs/guide/06-sharded-services.md"]
+    blocks = BLOCKS[ROOT / "docs/guide/08-watches-and-sharded-services.md"]
     write_files(tmp_path, {b.name: b.text.replace("8080", "0") for b in blocks if b.name})
     tab = browser.open(f"http://127.0.0.1:{port_of(Program(tmp_path / 'chat'))}/?user=ann")
     tab.type("#line", "Hello")
