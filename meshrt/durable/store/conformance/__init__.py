@@ -9,6 +9,7 @@ states          checks of states, tombstones and requests
 messages        checks of casts and timers
 holds           checks of the casts that have failed or are held
 journals        checks of journals and run rows
+pages           checks of the pages of large states
 runs            checks of the queries of runs
 repairs         checks of an operator's queries
 schemas         checks of recorded schemas and pages of rows

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 
 from meshrt.durable.store.interface import (
+    PAGES,
     Column,
     JournalRow,
     Message,
@@ -46,6 +47,10 @@ def request(id: bytes, reply: bytes = b"\0reply") -> RequestRow:
 
 def entry(position: int, data: bytes = b"", key: bytes = b"k", stream: str = "steps") -> JournalRow:
     return JournalRow("Cart", key, stream, position, data, 2**32 - 1)
+
+
+def page(id: int, data: bytes = b"page", key: bytes = b"k") -> JournalRow:
+    return entry(id, data, key, PAGES)
 
 
 def run_row(key: bytes = b"k", state: str = "running") -> RunRow:

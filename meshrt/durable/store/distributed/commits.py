@@ -77,6 +77,8 @@ _CLAIMS: Final = (
 _TRIM: Final = """
 DELETE FROM _mesh_store_journal
 WHERE bucket = $1 AND type = $2 AND key = $3 AND stream = $4 AND position < $5"""
+_DELETE_PAGES: Final = """
+DELETE FROM _mesh_store_journal WHERE (bucket, type, key, stream, position) IN ({rows})"""
 _IS_LISTED_REQUEST: Final = "(bucket, type, key, id) IN ({rows})"
 _STAMP: Final = """
 UPDATE _mesh_store_claims SET changed_by = $1, stamp = $2
@@ -94,7 +96,9 @@ def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Stateme
         required((_IS_NEXT, (member.id, member.seq))),
         *_message_changes(commit),
         *_deletions(commit, purge),
-        *with_rows(tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), commit.journal),
+        *with_rows(
+            tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), [*commit.journal, *commit.pages]
+        ),
         *with_keyed_rows(_RUNS, commit.runs, 2),
         *with_keyed_rows(_STATES, states, 2, member.id, member.age),
         *_view_rows(commit),
@@ -152,6 +156,7 @@ def _deletions(commit: Commit, purge: Purge) -> list[Statement]:
     is_retained = f"{_IS_LISTED_REQUEST} AND expiry + 0 = {NEVER}"
     changes: list[tuple[str, Sequence[Row]]] = [
         (_DELETE_ROWS.format("journal", "{rows}"), commit.cleared),
+        (_DELETE_PAGES, [*commit.dropped_pages, *[row[:4] for row in commit.pages]]),
         (_DELETE_ROWS.format("runs", "{rows}"), commit.cleared),
         (f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
         (tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),
