@@ -12,7 +12,7 @@ finds its part in `new`. Changes consist of tuples and Mesh values, and can be s
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
-from itertools import compress, islice
+from itertools import compress
 from math import copysign
 from operator import is_not
 from typing import Any, Final, Literal
@@ -238,30 +238,20 @@ def _diff_map(old: Map, new: Map, depth: int) -> list[Change] | None:
 
 def _diff_versions(old: Map, new: Map, depth: int) -> list[Change] | None:
     """Compare maps by the updates between them. Return None if those do not tell the changes."""
-    updates = old.undo_steps_from(new, _MAX_CHANGES)
+    updates = new.updates_since(old)
     if updates is None or not new or not new.is_plain():
         return None
-    earlier = dict(reversed(updates))
-    once_absent = {key for key, value in updates if value is ABSENT}
+    earlier, last = updates
+    placed = set(last)
     changes: list[Change] = []
-    added = set()
     for key, before in earlier.items():
-        after = new.get(key, ABSENT)
         if before is ABSENT:
-            if after is not ABSENT:
-                added.add(key)
-        elif after is ABSENT:
+            continue
+        if key in placed or key not in new:
             changes.append((Kind.DELETE, key))
-        elif key in once_absent:
-            return None  # The entry may have moved.
         else:
-            changes += _edit(key, before, after, depth)
-    last = list(islice(reversed(new.ordered_entries().items()), len(added)))
-    for key, value in reversed(last):
-        if key not in added:
-            return None  # `new` is the earlier version, and has the entry at its former position.
-        changes.append((Kind.INSERT, key, value))
-    return changes
+            changes += _edit(key, before, new[key], depth)
+    return changes + [(Kind.INSERT, key, new[key]) for key in last]
 
 
 def _is_reliable_key(key: Any) -> bool:

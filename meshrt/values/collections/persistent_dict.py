@@ -11,8 +11,8 @@ The dict is copied after a number of changes proportional to its size, so that a
 version retains at most O(size) changes. A small dict is copied on every change, which is cheaper.
 Every operation on the newest version takes amortized O(1).
 
-Undoing a deletion puts the key at the end of the dict. From the first deletion on, keys therefore
-get sequence numbers (`UndoLog.places`), and the dict is sorted before it is read in order.
+Undoing a deletion puts the key at the end of the dict. From the first deletion on, the order is
+therefore recorded (`UndoLog.places`), and the dict is sorted before it is read in order.
 
 This module is not preemptible, because a preempted update would force other processes to copy the
 dict. However, hashing and comparing some keys calls user code (`impl Hash`, `impl Eq`), which can
@@ -148,7 +148,7 @@ class PersistentDict(DictVersion):
         """Return an independent table for `entries`, a possibly modified copy of this table's
         dict.
 
-        It has no sequence numbers and only the tokens that it needs.
+        It has no recorded order and only the tokens that it needs.
         """
         undo_log = self._undo_log
         table = self.__class__(entries)
@@ -211,7 +211,7 @@ class PersistentDict(DictVersion):
                 owner._link = (key, entries.get(key, ABSENT), None, newer)
             elif undo_log.count_change(len(entries)):
                 if value is ABSENT and undo_log.places is None:
-                    undo_log.number(entries)
+                    undo_log.record_order(entries)
                 owner._link = undo_log.link(entries, key, value, newer)
             else:
                 entries = undo_log.ordered_copy(entries)
