@@ -2,6 +2,7 @@
 
     interface      the only package that workflows and continuity import
     rules          the state machines, without I/O
+    pages          the division of a large state into rows, without I/O
     schemas        the check of a build against the store
     admin          the operations of `meshc entities` and `meshc store verify`
     definition     entity types, and the client functions that generated code calls
