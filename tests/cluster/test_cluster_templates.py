@@ -109,7 +109,7 @@ def test_image_gets_no_secret_files(tmp_path: Path) -> None:
     assert copied.isdisjoint(secrets) and {"main.mpl", "web/cookie.mpl"} <= copied
 
 
-@pytest.mark.parametrize(("template", "count"), [("cluster", 2), ("durable", 5)])
+@pytest.mark.parametrize(("template", "count"), [("cluster", 3), ("durable", 5)])
 def test_project_passes_its_tests(template: str, count: int, tmp_path: Path) -> None:
     project = new_project(tmp_path, "app", template)
     assert run_commands(project, "fmt --check .") == ""

@@ -1,5 +1,5 @@
-# One process runs for each room. It stops after an hour or two without a request.
-@sharded(idle: 3600000) service Room do
+# Each room commits its scores to the store before it replies, so they survive a crash.
+@entity service Room do
   fn init(_name :: String) -> Map<String, Int> = %{}
 
   call Score(player :: String) :: Int do |scores|

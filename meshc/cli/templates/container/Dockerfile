@@ -1,5 +1,6 @@
 # docker build --build-context mesh=DIR -t NAME .
-# DIR is a checkout of Mesh for Python.
+# docker run --stop-timeout 50 -v NAME:/data -p 8080:8080 NAME
+# DIR is a checkout of Mesh for Python. The named volume keeps the data for the next container.
 
 # The build context `mesh` replaces this empty stage. Without the stage, a forgotten option would
 # pull an unrelated image of that name.

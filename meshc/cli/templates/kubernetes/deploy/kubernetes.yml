@@ -3,7 +3,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: "PROJECT_NAME"}
 spec:
-  # State is in memory or in PostgreSQL, so the pods need neither stable names nor volumes.
+  # The store is in PostgreSQL, so the pods need neither stable names nor volumes.
   replicas: 3
   # A new pod is ready before an old one stops, so the keys of sharded services always have a host.
   # A build that cannot read their states never becomes ready, so its update stalls.
@@ -46,7 +46,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: MESH_CLUSTER_COOKIE
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: cookie}}
-            # Only entities and workflows need a store.
+            # The URL of PostgreSQL. Only a program without entities and workflows runs without it.
             - name: MESH_STORE
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: store, optional: true}}
           # The application's own secrets. Each key of this Secret becomes an environment variable.
