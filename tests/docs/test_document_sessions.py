@@ -75,7 +75,7 @@ def test_shell_session_prints_the_documented_output(
         shell.environment["DATABASE_URL"] = request.getfixturevalue("postgres")
     with reserved_ports(len(PORTS)) as free, closing(shell):
         ports = dict(zip(PORTS, map(str, free), strict=True))
-        if document in ONE_CLUSTER or document.name in ("06-clusters.md", "05-entities.md"):
+        if document in ONE_CLUSTER or document.name == "06-clusters.md":
             ports |= shell.reserve_cluster_ports()
 
         if document.name == "07-application.md":
