@@ -200,10 +200,10 @@ class TermCodec:
         # The number of atoms that peers have created.
         self._new_atoms = 0
         self._encoders: dict[type, Callable[[Any], Any]] = {
-            List: lambda value: _pieces(LIST, value.to_python()),
+            List: lambda value: pieces_of(LIST, value.to_python()),
             Map: _encode_map,
-            Set: lambda value: _pieces(SET, value.to_python()),
-            Queue: lambda value: _pieces(QUEUE, value.items.to_python()),
+            Set: lambda value: pieces_of(SET, value.to_python()),
+            Queue: lambda value: pieces_of(QUEUE, value.items.to_python()),
             Range: lambda value: {RANGE: [value.start, value.stop]},
             Atom: _encode_atom,
             Decimal: lambda value: {DECIMAL: value.text()},
@@ -809,7 +809,7 @@ def _fields_encoder(head: dict[int, str], slots: dict[Any, str]) -> Callable[[An
 
 
 def _encode_map(value: Map) -> dict[int, Any]:
-    return _pieces(MAP, [part for pair in value.pairs() for part in pair])
+    return pieces_of(MAP, [part for pair in value.pairs() for part in pair])
 
 
 def _encode_sql_string(text: SqlString) -> dict[int, Any]:
@@ -833,7 +833,8 @@ def _sql_string(pairs: list[tuple[Any, Any]]) -> str:
     raise ProtocolError("malformed SQL value")
 
 
-def _pieces(kind: int, items: list[Any]) -> dict[int, Any]:
+def pieces_of(kind: int, items: list[Any]) -> dict[int, Any]:
+    """Return the term of a collection with the tag `kind`. Raises `Unsendable`."""
     count = len(items)
     if count <= MAX_ARRAY:
         return {kind: items}

@@ -39,12 +39,15 @@ class UnreadableState(Exception):
     """Stored data is corrupt, or this build cannot represent it. The message states the reason."""
 
 
-class _StoredTermCodec(TermCodec):
+class StoredTermCodec(TermCodec):
     """A codec that raises an exception at the first unknown type.
 
     Decoding can run a program's `impl Hash`, where the process can be preempted. The shared codec
     must therefore not record failures in an attribute.
     """
+
+    def __init__(self) -> None:
+        super().__init__(lambda value: None, _reject_pid)
 
     def on_unknown_type(self, name: str) -> None:
         raise UnknownType(name)
@@ -74,7 +77,7 @@ def _reject_pid(triple: PidTriple) -> object:
     raise ProtocolError("a pid cannot be stored")
 
 
-_CODECS = CodecPool(lambda: _StoredTermCodec(lambda value: None, _reject_pid))
+_CODECS = CodecPool(StoredTermCodec)
 
 encode_term: Final = _CODECS.pack
 """Serialize arguments or a reply. Raises `Unsendable`, also for a pid."""
@@ -107,10 +110,10 @@ def decode_state(data: bytes) -> Any:
 
 
 @preemptible_passthrough
-def decode_term(data: bytes) -> Any:
+def decode_term(data: bytes, codecs: CodecPool = _CODECS) -> Any:
     """Deserialize the result of `encode_term`. Raises `UnreadableState`."""
     try:
-        return _CODECS.decode(data)
+        return codecs.decode(data)
     except UnknownType as error:
         raise UnreadableState(_printable(f"this build does not know {error.name}")) from None
     except ProtocolError as error:

@@ -34,7 +34,7 @@ from meshrt.process.behaviours.job import NEEDS_IDS
 from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
-from meshrt.process.core.held_effects import HELD, discard
+from meshrt.process.core.held_effects import HELD, discard, release_taken
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import is_quiescent, when_quiescent
@@ -493,7 +493,10 @@ class Driver:
         while owner.abandoned:
             if (process := self._processes.get(owner.abandoned.pop())) is not None:
                 process.interrupt(KILLED)
-        while owner.ready and self._budget > 0 and owner.has_room():
+        while owner.releasable or (owner.ready and self._budget > 0 and owner.has_room()):
+            if owner.releasable:
+                release_taken(owner.releasable.popleft())
+                continue
             self._budget -= 1
             turn = owner.ready.popleft()
             if turn not in owner.running:

@@ -13,8 +13,9 @@ A release never waits and never fails, so no exit signal can separate the new st
 its effects. An operation checks its values and waits for a full connection before it is held.
 
 The turn of an entity has such a queue from its first cast to a key. Its later sends and casts to
-services join the queue, so that they do not overtake that cast. The turn releases the queue when it
-succeeds. It cannot wait for the commit, because the calls of the next turn do not.
+services join the queue, so that they do not overtake that cast. The queue is released when the turn
+has succeeded and its state is known to be storable. That cannot wait for the commit, because the
+calls of the next turn do not.
 """
 
 from collections.abc import Callable, Generator
@@ -111,8 +112,17 @@ def send_held(pid: Pid, message: object) -> None:
 
 def release() -> None:
     """Perform the held effects of the running process, if it has any."""
-    if (held := HELD.pop(getattr(scheduler.running, "number", 0), None)) is None:
-        return
+    if (held := take()) is not None:
+        release_taken(held)
+
+
+def take() -> HeldEffects | None:
+    """Remove the queue of the running process, and return it if there is one."""
+    return HELD.pop(getattr(scheduler.running, "number", 0), None)
+
+
+def release_taken(held: HeldEffects) -> None:
+    """Perform the effects of a result of `take`."""
     RELEASING.append(None)
     try:
         for function, arguments in held.effects:

@@ -17,7 +17,6 @@ from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
 MAX_NAME: Final = 512
 """The maximum size of a key, an `id:` or a timer name, in bytes."""
-MAX_STATE: Final = 1 << 20
 MAX_ARGUMENTS: Final = 1 << 20
 MAX_REPLY: Final = 4 << 20
 

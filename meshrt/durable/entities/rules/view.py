@@ -6,7 +6,7 @@ A turn fails if either database could not store its row exactly, so both stores 
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
-from meshrt.durable.entities.rules.protocol import MAX_STATE
+from meshrt.durable.entities.pages.limits import MAX_PART
 from meshrt.durable.entities.rules.row_changes import MAX_INDEXED_TEXT, text_size
 from meshrt.durable.store.interface import Column, Key, ViewDefinition
 from meshrt.values import NONE, Some
@@ -101,9 +101,9 @@ class View:
 
     def _check_sizes(self, row: ViewRow, total: int, key_size: int) -> None:
         name, _, columns, indexes, _ = self.definition
-        if total > MAX_STATE:
+        if total > MAX_PART:
             raise Panic(
-                f"the row of the view `{name}` has {total} bytes, but the limit is {MAX_STATE}"
+                f"the row of the view `{name}` has {total} bytes, but the limit is {MAX_PART}"
             )
         sizes = {
             columns[position].name: check(row[position], description)

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from meshrt.durable.entities.pages.limits import MAX_PART
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.turn import Turn
 from meshrt.durable.store.interface import Commit, encode_key
@@ -43,7 +44,7 @@ def crash(_turn: Turn, _state: Any) -> Any:
 HANDLERS: dict[str, Any] = {
     "add": lambda _turn, state, item: ((*state, item), len(state) + 1),
     "get": lambda _turn, state: (state, state),
-    "grow": lambda _turn, state: ((*state, bytes(protocol.MAX_STATE)), None),
+    "grow": lambda _turn, state: ((*state, bytes(MAX_PART)), None),
     "leak": lambda _turn, state: ((*state, 1), print),
     "delete": lambda turn, state: (state, turn.delete()),
     "cancel": lambda turn, state, name: (state, turn.cancel(name)),

@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 
 from meshrt.durable.entities.definition import EntityType
+from meshrt.durable.entities.pages.limits import MAX_PART
 from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.activation import Activation
-from meshrt.durable.entities.rules.protocol import MAX_STATE
 from meshrt.durable.entities.rules.view import View
 from meshrt.durable.store.interface import REWRITE
 from meshrt.process.api import Process
@@ -80,7 +80,7 @@ def test_options_and_negative_zero_are_converted() -> None:
         ("String", "a\0", "a", "`first` of the view `pair` must not contain a NUL"),
         ("Int", 1, "a\0", "key of a row of the view `pair` must not contain a NUL"),
         ("String", "é" * 385, "a", "`@index(first, second)` of the view `pair` have 1540 bytes"),
-        ("Bytes", bytes(MAX_STATE), "a", "the row of the view `pair` has"),
+        ("Bytes", bytes(MAX_PART), "a", "the row of the view `pair` has"),
         ("Decimal", decimal_of("0." + "1" * 16), "a", "holds 15 significant digits. Round it"),
         ("Decimal", decimal_of(str(2**63)), "a", "holds 15 significant digits"),
         ("Decimal", decimal_of("1" + "0" * 300), "a", "301 digits, but the limit is 300"),
