@@ -40,9 +40,9 @@ def declare_watch(cx: Context, service: ServiceInfo, client: ClientInfo, frame: 
             "E0097",
             f"`{service.name}` cannot have a watch, because it has no keys",
             watch.name_span,
-            label="only a sharded service or an entity can have a watch",
+            label="only an entity or a sharded service can have a watch",
             helps=[
-                f"write `@sharded service {service.name}`, or read the value with a `call` handler"
+                f"write `@entity service {service.name}`, or read the value with a `call` handler"
             ],
         )
 

@@ -139,6 +139,7 @@ READ = 'let size = {}.size("a")\nWatch.get(size)'
     ("kind", "text", "code", "expected"),
     [
         ("", room(SIZE), "E0097", "`Room` cannot have a watch"),
+        ("", room(SIZE), "E0097", "write `@entity service Room`"),
         ("@entity", HOLDER, "E0057", "contains a watch"),
         ("@entity", room(KEEP), "E0057", "contains a watch"),
         ("@sharded", room(KEEP), "E0014", "a watch cannot be sent to another node"),
