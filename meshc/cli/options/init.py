@@ -17,8 +17,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--template",
         metavar="TEMPLATE",
-        help="start from a template: cluster (actors on several nodes), durable (entities and "
-        "workflows), or todo-api (SQL tables)",
+        help="start from a template: cluster (an entity on one or more nodes), durable (also a "
+        "view and a workflow), or todo-api (SQL tables)",
     )
     parser.add_argument(
         "--deploy",
