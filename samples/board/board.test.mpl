@@ -1,6 +1,6 @@
-# Three users edit and watch a board on three simulated nodes.
+# The rules of a board, and three users who edit and watch one on three simulated nodes.
 
-from Boards import Board, Card, Page
+from Boards import Board, Edit, Page
 
 let machines = ["a", "b", "c"]
 
@@ -12,11 +12,11 @@ fn any_machine() = machines.get(Random.int(0..3))
 fn move_card(user :: String, x :: Int) do
   let response = Http.build(:post, "http://${any_machine()}:8080/cards?board=ideas&user=${user}")
     |> Http.header("Idempotency-Key", "move-${x}")
-    |> Http.json(Json.encode(Card {
+    |> Http.json(Json.encode(Edit {
       id: user,
-      text: "Hello",
-      x,
-      y: 0
+      is_new: true,
+      text: Some("Hello"),
+      x: Some(x)
     }))
     |> Http.send()
   if response.map(fn r -> r.status end) != Ok(204) do
@@ -69,6 +69,24 @@ fn start() do
     spawn(viewer, user)
   end
   expect_positions([0, 0, 0])
+end
+
+fn change(body :: String) = Board.change("plans", Edit.from_json(body).unwrap())
+
+test("an edit of a deleted card does not bring it back") do
+  assert_eq(change("""{"id": "a", "is_new": true, "text": "Tea"}"""), Ok(()))
+  assert_eq(change("""{"id": "a", "text": ""}"""), Ok(()))
+  assert_eq(change("""{"id": "a", "x": 5}"""), Err("Another user has deleted it."))
+  assert_eq(change("""{"id": "a", "text": "Cake"}"""), Err("Another user has deleted it."))
+end
+
+test("a full board refuses a new card, and accepts other edits") do
+  let add = fn id -> change("""{"id": "${id}", "is_new": true, "text": "Tea"}""") end
+  for id in 0..5000 do
+    add(id).unwrap()
+  end
+  assert_eq(add(5000), Err("The board is full. Delete another card first."))
+  assert_eq(change("""{"id": "7", "x": 5}"""), Ok(()))
 end
 
 test("all users agree after crashes, and no card moves back") do

@@ -36,7 +36,7 @@ def main() -> None:
         size = {"width": 1000, "height": 480, "deviceScaleFactor": 2, "mobile": False}
         page.command("Emulation.setDeviceMetricsOverride", **size)
         for card_id, text, x, y in CARDS:
-            card = json.dumps({"id": card_id, "text": text, "x": x, "y": y})
+            card = json.dumps({"id": card_id, "is_new": True, "text": text, "x": x, "y": y})
             route = "'/cards' + location.search"
             page.value(f"import('/watch.js').then(script => script.post({route}, {card}))")
         page.wait(f"cards.children.length == {len(CARDS)} && users.children.length == 3")

@@ -1,9 +1,10 @@
 // Cards and names are inserted as text, never as HTML, to prevent cross-site scripting.
 
-import { post, watch } from "/watch.js"
+import { watch } from "/watch.js"
+import { Draft, randomId } from "./draft.js"
 
-const [title, state, users, add, cards, problem] =
-  ["title", "state", "users", "add", "cards", "problem"].map(id => document.getElementById(id))
+const [title, state, users, add, cards, template] =
+  ["title", "state", "users", "add", "cards", "template"].map(id => document.getElementById(id))
 const query = new URLSearchParams(location.search)
 const board = query.get("board") || "ideas"
 const user = query.get("user") || `guest-${Math.floor(Math.random() * 1000)}`
@@ -13,16 +14,20 @@ const url = `/cards${search}`
 const HUES = [95, 155, 235, 305, 25]
 const ARROWS = { ArrowLeft: [-24, 0], ArrowRight: [24, 0], ArrowUp: [0, -24], ArrowDown: [0, 24] }
 
-// The keys are the ids of cards. An unsaved change hides the server's version of its card.
+// A view has the elements of a card, its `draft`, and `last`, which is the board's last version of
+// it. The keys of both maps are the ids of cards.
+const views = new Map()
 let saved = new Map()
-const unsaved = new Map()
-const elements = new Map()
 
-const cardOf = id => unsaved.get(id) ?? saved.get(id)
+const cardOf = view => ({ ...view.last, ...view.draft.fields, ...view.dragged })
 
 function showPage(page) {
+  const earlier = saved
   saved = new Map(Object.entries(page.cards))
-  new Set([...elements.keys(), ...saved.keys()]).forEach(showCard)
+  for (const id of new Set([...views.keys(), ...saved.keys()])) {
+    // The watch keeps the objects of unchanged cards.
+    if (saved.get(id) !== earlier.get(id)) show(views.get(id) ?? createView(id))
+  }
   // A user with two tabs has two subscriptions.
   users.replaceChildren(...[...new Set(page.users)].sort().map((name, index) => {
     const item = Object.assign(document.createElement("li"), { textContent: name })
@@ -41,105 +46,129 @@ function showStatus(isConnected, details) {
     refused: "Invalid name of the board or the user",
   }[details.state]
   state.classList.toggle("live", isConnected)
+  if (!isConnected) return
+  for (const view of views.values()) {
+    view.draft.reconnect()
+    if (view.draft.accepted) show(view)
+  }
 }
 
-function showCard(id) {
-  const card = cardOf(id)
-  const element = elements.get(id) ?? createCard(id)
-  if (element.isContentEditable) return
-  if (!card?.text) {
+function show(view) {
+  const { id, element, text, draft } = view
+  view.last = saved.get(id) ?? view.last
+  const card = cardOf(view)
+  const exists = card.text && (saved.has(id) || draft.accepted)
+  const isInUse = draft.isUnsaved || text.isContentEditable || view.cancelDrag
+  element.hidden = !exists && !isInUse
+  if (element.hidden && !draft.accepted) {
     element.remove()
-    elements.delete(id)
+    views.delete(id)
     return
   }
-  element.textContent = card.text
-  place(element, card)
+  if (!text.isContentEditable) text.textContent = card.text
+  Object.assign(element.style, { left: `${card.x}px`, top: `${card.y}px` })
+  element.classList.toggle("dragged", Boolean(view.dragged))
+  element.classList.toggle("unsaved", draft.isUnsaved)
+  element.classList.toggle("failed", draft.problem !== "")
+  element.querySelector(".note").textContent =
+    draft.problem ? `Not saved. ${draft.problem}` : draft.isUnsaved ? "Not saved yet …" : ""
+  if (draft.accepted) expireAccepted(view)
 }
 
-function createCard(id) {
-  const element = document.createElement("article")
-  element.className = "card"
-  element.tabIndex = 0
+// The watch can report a change just after the response, and the card should not jump back.
+function expireAccepted(view) {
+  const { accepted } = view.draft
+  setTimeout(() => {
+    if (view.draft.accepted !== accepted || !state.matches(".live")) return
+    view.draft.accepted = null
+    show(view)
+  }, 500)
+}
+
+function createView(id) {
+  const element = template.content.firstElementChild.cloneNode(true)
+  const [text, retry, discard] = element.querySelectorAll(".text, button")
+  const view = { id, element, text, draft: new Draft(url, id, () => show(view)) }
   element.style.setProperty("--hue", HUES[hash(id) % HUES.length])
+  retry.onclick = () => view.draft.retry()
+  discard.onclick = () => view.draft.discard()
   element.onpointerdown = event => {
-    if (event.button === 0 && !element.isContentEditable) drag(element, cardOf(id), event)
+    if (event.button === 0 && !text.isContentEditable && !event.target.closest("button")) {
+      drag(view, event)
+    }
+  }
+  // The edge of the card must not take the focus from its text.
+  element.onmousedown = event => {
+    if (text.isContentEditable && event.target !== text) event.preventDefault()
   }
   element.onkeydown = event => {
-    const isEnter = event.key === "Enter" && !event.shiftKey && !event.isComposing
-    if (element.isContentEditable) {
-      if (!isEnter && event.key !== "Escape") return
-      element.blur()
-      element.focus()
-    } else if (isEnter) {
-      edit(element, cardOf(id))
+    if (event.target !== element) return
+    if (view.cancelDrag) {
+      if (event.key === "Escape") view.cancelDrag()
+    } else if (event.key === "Enter") {
+      edit(view)
     } else if (event.key in ARROWS) {
-      save(moved(cardOf(id), ...ARROWS[event.key]))
+      view.draft.save(moved(cardOf(view), ...ARROWS[event.key]))
     } else {
       return
     }
     event.preventDefault()
   }
-  elements.set(id, element)
-  return cards.appendChild(element)
+  views.set(id, view)
+  cards.append(element)
+  return view
 }
 
-function drag(element, card, start) {
+function drag(view, start) {
+  const { element } = view
+  const origin = cardOf(view)
+  const stop = () => {
+    element.onpointermove = element.onpointerup = element.onpointercancel = null
+    view.dragged = view.cancelDrag = null
+    show(view)
+  }
   element.setPointerCapture(start.pointerId)
+  element.onpointercancel = view.cancelDrag = stop
   element.onpointermove = ({ clientX, clientY }) => {
     const [dx, dy] = [clientX - start.clientX, clientY - start.clientY]
-    if (Math.hypot(dx, dy) > 4) element.classList.add("dragged")
-    if (!element.matches(".dragged")) return
-    unsaved.set(card.id, moved(card, dx, dy))
-    showCard(card.id)
+    if (view.dragged || Math.hypot(dx, dy) > 4) view.dragged = moved(origin, dx, dy)
+    show(view)
   }
-  element.onpointerup = element.onpointercancel = () => {
-    element.onpointermove = element.onpointerup = element.onpointercancel = null
-    if (element.matches(".dragged")) save(cardOf(card.id))
-    else edit(element, card)
-    element.classList.remove("dragged")
+  element.onpointerup = () => {
+    if (view.dragged) view.draft.save(view.dragged)
+    else edit(view)
+    stop()
   }
 }
 
-function edit(element, card) {
-  element.contentEditable = "plaintext-only"
-  element.focus()
-  getSelection().selectAllChildren(element)
+/** Let the user edit the text. `fields` are saved together with it. */
+function edit(view, fields = {}) {
+  const { element, text } = view
+  const before = cardOf(view).text
+  const stop = isCancelled => {
+    const written = text.innerText.trim()
+    text.onblur = text.onkeydown = null
+    text.contentEditable = "false"
+    if (!isCancelled && written !== before) view.draft.save({ ...fields, text: written })
+    show(view)
+  }
+  text.contentEditable = "plaintext-only"
+  text.focus()
+  getSelection().selectAllChildren(text)
   getSelection().collapseToEnd()
-  element.onblur = () => {
-    const text = element.innerText.trim()
-    element.onblur = null
-    element.contentEditable = "false"
-    // Another user may have moved the card meanwhile.
-    if (text !== card.text) save({ ...(cardOf(card.id) ?? card), text })
-    else showCard(card.id)
+  text.onblur = () => stop(false)
+  text.onkeydown = event => {
+    const isEnter = event.key === "Enter" && !event.shiftKey
+    if (event.isComposing || !(isEnter || event.key === "Escape")) return
+    event.preventDefault()
+    stop(!isEnter)
+    element.focus()
   }
-}
-
-async function save(card) {
-  unsaved.set(card.id, card)
-  showCard(card.id)
-  try {
-    const response = await post(url, card)
-    if (!response.ok) throw new Error(await response.text())
-    problem.hidden = true
-  } catch (error) {
-    problem.textContent = `Cannot save the card: ${error.message}`
-    problem.hidden = false
-  }
-  // The watch can report the change just after the response, and the card should not jump back.
-  setTimeout(() => {
-    if (unsaved.get(card.id) === card) unsaved.delete(card.id)
-    showCard(card.id)
-  }, 500)
 }
 
 function moved(card, dx, dy) {
   const [x, y] = [card.x + dx, card.y + dy].map(pixels => Math.max(0, Math.round(pixels)))
-  return { ...card, x, y }
-}
-
-function place(element, { x, y }) {
-  Object.assign(element.style, { left: `${x}px`, top: `${y}px` })
+  return { x, y }
 }
 
 function hash(text) {
@@ -147,14 +176,18 @@ function hash(text) {
 }
 
 add.onclick = () => {
-  const id = Math.random().toString(36).slice(2)
-  const corner = { id, text: "", x: cards.scrollLeft, y: cards.scrollTop }
+  const corner = { x: cards.scrollLeft, y: cards.scrollTop }
   const [width, height] = [cards.clientWidth - 240, cards.clientHeight - 200]
-  const card = moved(corner, 24 + Math.random() * width, 24 + Math.random() * height)
-  const element = createCard(id)
-  place(element, card)
-  edit(element, card)
+  const position = moved(corner, 24 + Math.random() * width, 24 + Math.random() * height)
+  const view = createView(randomId())
+  view.last = { text: "", ...position }
+  edit(view, { is_new: true, ...position })
+  show(view)
 }
+
+addEventListener("beforeunload", event => {
+  if (views.values().some(view => view.draft.isUnsaved)) event.preventDefault()
+})
 
 // The address keeps a guest's name when the page is reloaded.
 history.replaceState(null, "", search)
