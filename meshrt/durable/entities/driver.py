@@ -69,6 +69,12 @@ _EXIT_TIMEOUT: Final = 3.0
 # The seconds for which a member that leaves waits for its running turns.
 _TURN_GRACE: Final = 5.0
 
+# The part of that time over which it may spread the shards of large entities.
+_SPREAD_TIME: Final = 3.0
+
+# The seconds that a turn gets besides its timeout, for each MiB of a state that it must decode.
+_DECODING_TIME: Final = 1.0
+
 _STOPPED: Final = "the entity runtime has stopped"
 _CANDIDATE: Final = "this build is still being checked against the store"
 _STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last attempt still runs"
@@ -551,6 +557,9 @@ class Driver:
             process.pending_exit = None
         RUNNING[process] = turn
         deadline = time.monotonic() + self.host.settings.turn_timeout
+        if turn.before.stored is not None:
+            # A timeout that suits the handlers must not keep a large state from ever loading.
+            deadline += (self.host.owner.running[turn].size >> 20) * _DECODING_TIME
         time_out = partial(self._time_out, turn)
         self._turn_timers[turn] = scheduler.start_timeout(deadline, time_out, awaited=False)
         process.at_exit(partial(self._on_exit, turn))
@@ -614,8 +623,11 @@ class Driver:
                     for hook in self.before_drain:
                         nursery.start_soon(hook)
         membership.me = membership.me._replace(leaving=True)
+        spread_until = time.monotonic() + (0.0 if scheduler.exiting else _SPREAD_TIME)
+        host.handover.deadline = min(host.handover.deadline, spread_until)
         if membership.me.id:
             host.rebalance(time.monotonic())
+            self._drive()
         await self._hand_over(lambda: not any(host.placement.shards_to_release(time.monotonic())))
 
     async def _hand_over(self, is_done: Callable[[], bool]) -> None:

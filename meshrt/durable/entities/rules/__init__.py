@@ -6,6 +6,7 @@ window          flow control for large requests
 owner           the shards of a member, and the order of the turns of their entities
 activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load
+page_reads      the reading of the pages of large states
 turn            one run of a handler, and its effects
 view            the row that an entity derives from its state
 rewrites        the turns that fill a view, and their pace
@@ -22,6 +23,7 @@ request_digest  comparison of requests with the same `id:`
 membership      the view of the members, and failure detection
 standing        whether the jobs of a member that cannot commit may continue
 placement       the node of a shard
+handover        the pace at which the shards of large entities move
 leases          the rules that let one process at a time hold a name
 protocol        the messages between members
 failure_log     the rate limit of the log lines about single entities

@@ -13,6 +13,7 @@ from meshrt.durable.entities.rules import protocol
 from meshrt.durable.entities.rules.batch import Batch
 from meshrt.durable.entities.rules.caller import Call, Caller
 from meshrt.durable.entities.rules.failure_log import FailureLog
+from meshrt.durable.entities.rules.handover import Handover
 from meshrt.durable.entities.rules.inbox import FETCH_LIMIT, Inbox
 from meshrt.durable.entities.rules.instrument import INSTRUMENTS
 from meshrt.durable.entities.rules.membership import Membership
@@ -70,6 +71,7 @@ class Host:
         self.failures = FailureLog(log)
         self.membership = Membership(settings)
         self.caller = Caller(self.membership, self._send)
+        self.handover = Handover()
         self.store_id = ""
         self.outbox: dict[str, list[Item]] = {}
         self.wants_snapshot = self.is_closed = self.awaits_node = False
@@ -95,7 +97,7 @@ class Host:
         return self.membership.settings
 
     def _reset(self) -> None:
-        self.owner = Owner(self.membership, self._deliver_reply)
+        self.owner = Owner(self.membership, self._deliver_reply, self.log)
         self.inbox = Inbox(self.owner, self.types)
         self.standing = Standing(self.membership)
         self.placement = Placement(self.membership)
@@ -401,13 +403,18 @@ class Host:
             self.to_claim = {name: None for name in self.to_claim if not name.startswith("shard:")}
         self.to_claim.update(dict.fromkeys(self.placement.shards_to_claim()))
         shards = (shard for shard in self.placement.shards_to_release(now) if shard in owner.epochs)
-        if membership.me.leaving or membership.is_isolated:
+        paced = self.handover.pace(shards, owner.cache.large, now)
+        if membership.is_isolated:
+            # The other members cannot call the entities here.
             owner.close(shards)
-        elif not owner.closing and (first := list(islice(shards, SHARDING.handover))):
+        elif membership.me.leaving:
+            owner.close(paced)
+        elif not owner.closing and now < self._handover_at:
+            self.wants_snapshot |= any(shards)
+        elif not owner.closing and (first := list(islice(paced, SHARDING.handover))):
             self.wants_snapshot = True
-            if now >= self._handover_at:
-                self._handover_at = now + _HANDOVER_INTERVAL
-                owner.close(first)
+            self._handover_at = now + _HANDOVER_INTERVAL
+            owner.close(first)
 
     @property
     def commit_at(self) -> float:
