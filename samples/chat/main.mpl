@@ -1,37 +1,45 @@
-# A browser chat with rooms, message history and presence.
-#
-#   ./scripts/meshc run samples/chat
-#
-# Then open http://localhost:8080. To start a second node that joins the first, run this in another
-# terminal:
-#
-#   ./scripts/meshc run samples/chat -- 8081
-#
-# Users at http://localhost:8081 share the same rooms. If one node stops, the other keeps running.
-# Messages are stored in `chat.db` in the working directory.
-#
-# This sample shows WebSockets, process groups and presence. If a page only shows the state of a room,
-# `HTTP.watch` needs much less code. See `samples/board`.
+from Rooms import Room, erase, rooms
 
-from Guests import arrive
-from Hall import Halls
+fn is_name(text :: String) = Regex.is_match(~r/^[\pL\pN][\pL\pM\pN ._-]{0,39}$/, text)
 
-fn live(request) = Ws.upgrade(request, Socket, fn socket -> spawn(arrive, socket) end)
+fn say(request, room :: String, user :: String) do
+  let (text, id) = (Request.body(request).trim(), HTTP.idempotency_key(request, user))
+  if text == "" or text.length() > 2000 do
+    return HTTP.response(400, "A message needs 1 to 2,000 characters.")
+  end
+  case Service.attempt(fn -> Room.say(room, user, text, id: id) end) do
+    Ok(_) -> HTTP.response(204, "")
+    Err(Refused(reason)) -> HTTP.response(422, reason)
+    Err(Crashed(_)) -> HTTP.response(507, "The room is full.")
+    Err(_) -> HTTP.response(503, "Try again.")
+  end
+end
 
-fn serve(node :: String, port :: Int) do
-  Node.start(node, "a long and random secret")
-  Node.connect("chat@localhost:4100")
-  spawn_link(Halls)
-  HTTP.router()
-    |> HTTP.on_get("/live", live)
-    |> HTTP.static("/", "${Env.folder()}/public")
-    |> HTTP.serve(port)
+# There is no login. A real application takes `user` from its session.
+fn api(request) do
+  let query = Request.query_params(request)
+  let (room, user) = (query.get_or("room", "lobby"), query.get_or("user", "guest"))
+  case (Request.method(request), Request.path(request)) do
+    _ when not [room, user].all(is_name) -> HTTP.response(400, "Invalid name of a room or a user.")
+    _ when query.get_or("before", "0").to_int() == None -> HTTP.response(400, "Invalid id.")
+    ("GET", "/api/rooms") -> HTTP.response(200, Json.encode(rooms()))
+    ("GET" | "HEAD", "/api/live") -> HTTP.watch(request, Room.page(room, None, ""))
+    ("GET", "/api/messages") ->
+      let page = Room.page(room, query.get_or("before", "").to_int(), query.get_or("text", ""))
+      HTTP.response(200, Json.encode(Watch.get(page)))
+    ("POST", "/api/messages") -> say(request, room, user)
+    ("POST", "/api/erasures") ->
+      Workflow.start(HTTP.idempotency_key(request, user), erase, user)
+      HTTP.response(202, "")
+    _ -> HTTP.response(404, "Not found.")
+  end
 end
 
 fn main() do
-  case List.map(Env.args(), String.to_int) do
-    [] -> serve("chat@localhost:4100", 8080)
-    [Some(port)] -> serve("chat@localhost:0", port)
-    _ -> println("usage: meshc run samples/chat [-- PORT]")
-  end
+  Node.start_from_env().unwrap()
+  HTTP.router()
+    |> HTTP.route("/api/:name", api)
+    |> HTTP.on_get("/watch.js", HTTP.watch_script)
+    |> HTTP.static("/", "${Env.folder()}/public")
+    |> HTTP.serve(Env.get_int("PORT", 8080), Env.get("HOST", "127.0.0.1"))
 end

@@ -21,7 +21,8 @@ from tests.support.tiers import sampled
 pytestmark = pytest.mark.slow
 
 PROGRAMS = [
-    *("samples/shapes.mpl", "samples/chat/hall.mpl", "tests/programs/actors/selective_receive.mpl"),
+    *("samples/shapes.mpl", "tests/programs/actors/selective_receive.mpl"),
+    "tests/web/programs/socket_chat/hall.mpl",
     *("tests/programs/traits/generic_types.mpl", "tests/soak/member.mpl"),
 ]
 POSITION_METHODS = (

@@ -16,7 +16,8 @@ from tests.support.builds import inputs_of
 from tests.support.tiers import examples, nightly, sampled_seeds
 
 PROJECTS = [
-    *("samples/shapes.mpl", "samples/chat", "meshc/cli/templates/todo_api", "tests/soak"),
+    *("samples/shapes.mpl", "tests/web/programs/socket_chat"),
+    *("meshc/cli/templates/todo_api", "tests/soak"),
     *("tests/programs/traits/generic_types.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/web/programs/lookout", "tests/programs/rejected/structs.mpl"),
     "tests/simulator/programs/import_cycle",
