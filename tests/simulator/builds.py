@@ -66,10 +66,33 @@ BOARDS = {
     ],
 }
 
+# The build of pages.test.mpl, whose books have a large field that the first build does not declare.
+DIARY = {
+    ".annotated": [
+        (
+            "List<Int>>\nend\n",
+            "List<Int>>\n  notes :: List<Note> = []\nend\n\n"
+            "struct Note do\n  pages :: List<Int>\nend deriving(Eq)\n",
+        ),
+        (
+            " = (book, -1)\n",
+            """ do
+  let count = book.notes.length()
+  if book.notes != (for n in 0..count do Note { pages: numbers(n) } end) do
+    panic("the notes are wrong")
+  end
+  (%{book | notes: book.notes.append(Note { pages: numbers(count) })}, count)
+end
+""",
+        ),
+    ],
+}
+
 # For each test file, the module that differs between its builds, and these builds.
 DERIVED = {
     PROGRAMS / "sharded_services/builds.test.mpl": ("rooms.mpl", ROOMS),
     PROGRAMS / "watches/cluster.test.mpl": ("boards.mpl", BOARDS),
+    PROGRAMS / "pages/pages.test.mpl": ("diary.mpl", DIARY),
 }
 
 

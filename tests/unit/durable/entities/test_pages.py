@@ -79,7 +79,8 @@ def test_update_writes_a_few_pages_without_a_scan(name, is_restarted, monkeypatc
 
     monkeypatch.setattr(plan, "by_scan", scan_short)
     for _ in range(40):
-        assert rows.store(state := update(state)) <= 5
+        state = update(state)
+        assert rows.store(state) <= 5
         assert max(map(len, rows.written.values()), default=0) < 2 * PAGE_BYTES
     assert encode_state(rows.decoded()) == encode_state(state)
 
@@ -88,7 +89,8 @@ def test_update_writes_a_few_pages_without_a_scan(name, is_restarted, monkeypatc
 def test_copy_keeps_the_pages_of_its_unchanged_items(name):
     rows = PagedRows(state := texts())
     for _ in range(10):
-        assert rows.store(state := SCANS[name](state)) <= 6
+        state = SCANS[name](state)
+        assert rows.store(state) <= 6
     assert rows.decoded() == state
 
 
