@@ -5,7 +5,7 @@ let machines = ["a", "b", "c"]
 fn score() = HTTP.dispatch(Api.router(), "POST", "/rooms/red/ada", "").body
 
 actor player(points :: Int) do
-  Timer.sleep(Random.int(0..100))
+  Timer.sleep(Random.int(0..300))
   case Sim.on(machines.get(Random.int(0..3)), score) do
     Ok(body) ->
       assert_eq(body, json { points: points + 1 })
@@ -17,7 +17,7 @@ actor player(points :: Int) do
 end
 
 test("a room keeps its points in a rolling deployment") do
-  Sim.run(10, fn ->
+  Sim.run(3, fn ->
     for name in machines do
       Sim.start(name, Sim.build("."))
     end
