@@ -2,6 +2,7 @@
 
 import json
 import signal
+import subprocess
 import sys
 from pathlib import Path
 from typing import Any
@@ -99,10 +100,18 @@ def test_check_on_kubernetes_can_edit_the_project(tmp_path: Path) -> None:
     assert run_commands(builds.write_project(tmp_path, builds.CHANGED), "check .") == ""
 
 
+@pytest.mark.parametrize("template", ["cluster", "durable"])
+def test_git_ignores_the_store(template: str, tmp_path: Path) -> None:
+    project = new_project(tmp_path, "app", template)
+    for command in ["init"], ["check-ignore", ".mesh/store.db"]:
+        subprocess.run(["git", *command], cwd=project, check=True, capture_output=True)
+
+
 def test_image_gets_no_secret_files(tmp_path: Path) -> None:
     build = pytest.importorskip("docker.utils.build")
     project = new_project(tmp_path, "app")
     secrets = [".netrc", "cookie", "deploy/shop.cookie", "tls/node.key", "node.pem", ".ssh/id"]
+    secrets.append(".mesh/store.db")
     write_files(project, dict.fromkeys([*secrets, "web/cookie.mpl"], ""))
     lines = (project / ".dockerignore").read_text().splitlines()
     copied = build.exclude_paths(str(project), [line for line in lines if line[0] != "#"])

@@ -274,6 +274,12 @@ def test_application_chapter_shows_the_files_of_the_template() -> None:
         assert block.text == (template / block.name).read_text()
 
 
+def test_entities_come_before_sharded_services() -> None:
+    guide = "".join(path.read_text() for path in sorted(ROOT.glob("docs/guide/[0-9]*.md")))
+    for text in guide, (ROOT / "README.md").read_text(), (ROOT / "docs/README.md").read_text():
+        assert re.findall(r"@entity|@sharded", text)[0] == "@entity"
+
+
 def test_path_to_a_tested_cluster_has_at_most_5000_words() -> None:
     chapters = sorted(ROOT.glob("docs/guide/0[1-7]-*.md"))
     assert len(chapters) == 7
