@@ -67,7 +67,8 @@ def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
 
     The field `state` is `Queued`, `Running`, `Waiting`, `Blocked`, `Completed` or `Cancelled`.
     `operation` names the current operation, `attempts` counts its attempts, and `error` is the last
-    error or `""`. `failed` is `true` if the run has completed with `Err`.
+    error or `""`, even if a retry has since succeeded. `failed` is `true` if the run has completed
+    with `Err`, which `error` then describes.
 
     Example: Workflow.status(run).map(fn status -> status.state end)  # => Ok(Waiting)
     """

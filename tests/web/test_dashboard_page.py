@@ -3,6 +3,7 @@
 import hashlib
 import json
 import re
+import shlex
 import signal
 import sys
 import threading
@@ -507,6 +508,7 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             wait_for_text(page, "td.subject", "workflow job paused")
             click(page, "tbody .pid", MARKUP)
             wait_for_text(page, ".failure", "not yet")
+            wait_for_text(page, ".failure code", f"workflows resume job {shlex.quote(MARKUP)}")
             repaired.touch()
             confirm(".run button", "Resume run")
             wait_for_text(page, ".title", "for job to be unpaused")
@@ -516,6 +518,9 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             click(page, "td.number a.failed", "1")
             page.wait("document.querySelectorAll('tbody .pid').length === 1")
             click(page, "tr:has(span.failed) .pid", MARKUP)
+            wait_for_text(page, ".failure", 'Failed: the workflow returned Err("a secret at')
+            wait_for_text(page, ".failure p", "cannot be resumed")
+            assert "not yet" not in page.value("document.querySelector('.run').textContent")
             wait_for_text(page, "dd", 'Err("a secret at https://***@example.com")')
             click(page, "dd a.badge", f"note={MARKUP}")
             wait_for_text(page, ".filters", "note=<img")
@@ -534,6 +539,13 @@ def test_page_resumes_cancels_and_pauses_after_confirmation(
             click(page, "tbody .pid", "committed")
             confirm(".run button", "Cancel run")
             wait_for_text(page, "dialog .failure", "Refused: the run has passed Workflow.commit()")
+        with running_dashboard(name) as (_, url):
+            # The browser cannot ask for the values itself.
+            page = browser.open(f"{url}&view=entities")
+            wait_for_text(page, "main", "No entities")
+            path = json.dumps(f"runs?node={name}&status=failed&values=show")
+            reply = page.value(f"import('./api.js').then(api => api.request({path}, 40000))")
+            assert [run["error"] for run in reply["runs"]] == ["the workflow returned Err(String)"]
 
 
 @pytest.mark.external

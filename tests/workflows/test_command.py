@@ -317,7 +317,8 @@ def test_running_program_applies_requests_at_once(operator: Operator) -> None:
         assert report("signal added a go false")["request"] == "applied"
         assert report("cancel same a")["status"] == "cancelled"
         await_status(operator, "approval 'child of a'", "cancelled")
-        assert report("resume --all --yes")["statuses"] == [{"status": "completed", "runs": 3}]
+        statuses = [{"status": "completed", "runs": 2}, {"status": "failed", "runs": 1}]
+        assert report("resume --all --yes")["statuses"] == statuses
         assert report("cancel endless --all --yes")["applied"] == 4
         result = operator.fork("workflows", "check", OLD)
         assert result.returncode == 0 and "no problems" in result.stdout, result

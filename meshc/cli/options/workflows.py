@@ -34,7 +34,7 @@ _ACTIONS = {
     "unschedule": "remove such a schedule",
     "check": "replay all unfinished runs against a build, without changing anything",
 }
-_STATUSES = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
+_STATUSES = ("queued", "running", "waiting", "blocked", "completed", "failed", "cancelled")
 _LIMITS = {
     "concurrency": "allow N attempts at once, for each key if the step has per:",
     "rate": "allow N starts in the step's period, for each key if the step has per:",
@@ -63,9 +63,7 @@ def add_options(parser: Parser) -> None:
 def _add_list(action: Parser) -> None:
     _add_workflow(action, "?")
     _add_filters(action, _STATUSES)
-    action.add_argument(
-        "--failed", action="store_true", help="select the runs that have completed with Err"
-    )
+    action.add_argument("--failed", action="store_true", help="select the runs that returned Err")
     action.add_argument(
         "--count", action="store_true", help="count the runs by workflow and status instead"
     )
@@ -202,7 +200,7 @@ def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
     )
     for option, convert, metavar, text in (
         ("--prefix", non_empty_text, "TEXT", "whose ids start with TEXT"),
-        ("--error", non_empty_text, "TEXT", "whose last error contains TEXT"),
+        ("--error", non_empty_text, "TEXT", "whose error contains TEXT"),
         (
             "--older-than",
             duration,
@@ -228,6 +226,10 @@ def _tag(text: str) -> tuple[str, str]:
 def execute(options: argparse.Namespace) -> int:
     if options.action == "list" and options.count and options.after is not None:
         raise UsageError("--after cannot be combined with --count")
+    if options.action == "list" and options.failed:
+        if options.status and {"completed", "failed"}.isdisjoint(options.status):
+            raise UsageError("--failed excludes this --status. To select both, add --status failed")
+        options.status = ["failed"]
     if options.action == "limit":
         has_limit = any(getattr(options, name.replace("-", "_")) for name in _LIMITS)
         if has_limit == options.reset:

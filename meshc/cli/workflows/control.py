@@ -9,7 +9,7 @@ import trio
 from meshc.cli.output import terminal
 from meshc.cli.output.reports import Rejected, Report, counted
 from meshc.cli.output.terminal import Meter, changing
-from meshc.cli.workflows.inspection import run_row
+from meshc.cli.workflows.inspection import error_text, run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.durable.store.interface import Address
 from meshrt.durable.store.pace import BATCH
@@ -72,13 +72,15 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
             if latest.state == BLOCKED:
                 raise Rejected(f"the run `{latest.id}` {_blocked_again(change, latest)}")
             report["status"] = latest.status
+            if latest.is_failed:
+                report["error"] = error_text(latest)
             if latest.record and latest.record.awaited_child:
                 report["note"] = awaited_child_note(latest.record.awaited_child)
             elif change.request == CancelRun() and latest.record and latest.record.is_committed:
                 raise Rejected(f"the run `{latest.id}` {requests.COMMITTED}")
             elif isinstance(change.request, CancelRun) and latest.state != CANCELLED:
                 report["note"] = (
-                    "The run has completed before the cancellation could stop it."
+                    f"The run has {latest.status} before the cancellation could stop it."
                     if latest.state == COMPLETED
                     else "The run is cancelled as soon as its remaining steps have finished."
                 )

@@ -28,12 +28,17 @@ from meshrt.durable.workflows.rules.record import (
     FORCED,
     REQUESTED,
     RETRYING,
+    RETURNED,
     TYPE_PREFIX,
+    UNDESCRIBED,
     WAITING,
+    Address,
     Record,
     split_signal_name,
 )
-from meshrt.system.redaction import hide_passwords
+from meshrt.durable.workflows.rules.remedies import remedies
+from meshrt.process.observe.value_preview import LIMIT
+from meshrt.system.redaction import abbreviate, hide_passwords
 
 # The characters of a value that a table shows, because its column is as wide as the longest one.
 _CELL_WIDTH: Final = 100
@@ -54,6 +59,8 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
     paused = await queues.paused_names(store)
     reasons = [queues.waits_for(run.workflow, run.record, paused) or None for run in page]
     rows = list(map(run_row, page))
+    if options.json:
+        rows = [row | {"failed": run.is_failed} for row, run in zip(rows, page, strict=True)]
     if options.json or any(reasons[: options.limit]):
         rows = [row | {"waits_for": reason} for row, reason in zip(rows, reasons, strict=True)]
     report = limited_table("runs", rows, options.limit)
@@ -77,12 +84,19 @@ def run_row(run: StoredRun) -> Report:
         "workflow": run.workflow,
         "id": run.id,
         "status": run.status,
-        "failed": run.is_failed,
         "since": instant_text(run.since),
         "operation": pending and str(pending),
         "attempts": (run.record and run.record.attempts) or None,
-        "error": hide_passwords(run.error) or None,
+        "error": error_text(run),
     }
+
+
+def error_text(run: StoredRun) -> str | None:
+    """Return the error that explains the status of a run, or None."""
+    result = run.record and run.record.result
+    if run.error == UNDESCRIBED and result and result.data:
+        return RETURNED + abbreviate(hide_passwords(term_text(result.data)), LIMIT)
+    return hide_passwords(run.error) or None
 
 
 def _parse_cursor(text: str) -> Cursor:
@@ -110,6 +124,8 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
             result = await details.result_data(store, address, record)
             report["result"] = _typed(result, record.start.result_type)
         report |= await _unhosted(store, [stored.run])
+        steps = remedies(Address(address[0], options.id), record)
+        report["next_steps"] = [remedy._asdict() for remedy in steps]
     report["requests"] = [
         {name: row[name] for name in ("id", "message", "status", "error")}
         for row in map(message_row, casts)
@@ -137,7 +153,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "reached": pending and instant_text(record.reached),
         "attempts": record.attempts or None,
         "due": instant_text(record.due) if has_due else None,
-        "error": hide_passwords(record.error) or None,
+        "error": error_text(stored.run),
         "traceback": record.traceback or None,
         "cancellation": _CANCELLATIONS.get(record.cancellation),
         "committed": record.is_committed,
@@ -216,5 +232,13 @@ def _for_terminal(report: Report) -> Report:
     report["traceback"] = Block(report.get("traceback") or "")
     for row in entries:
         report[f"traceback of operation {row['number']}"] = Block(row.pop("traceback") or "")
+    report.pop("failed", None)
+    # The command is on a line of its own, so that it can be copied.
+    report["next steps"] = Block(
+        "\n".join(
+            f"{step['text']}:\n  {step['command']}" if step["command"] else f"{step['text']}."
+            for step in report.pop("next_steps", ())
+        )
+    )
     fields = {name: value for name, value in report.items() if value or name in ("id", "journal")}
     return fields | ({"note": " ".join(notes)} if notes else {})

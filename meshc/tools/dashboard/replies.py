@@ -313,7 +313,6 @@ class RunSummary(RunLink):
     error: str
     since: int
     created: int | None = None
-    is_failed: bool
     waits_for: str
 
 
@@ -406,6 +405,14 @@ class SignalCount:
 
 
 @dataclass(frozen=True, kw_only=True)
+class NextStep:
+    """A piece of advice about a run, and its shell command or ""."""
+
+    text: str
+    command: str
+
+
+@dataclass(frozen=True, kw_only=True)
 class Run(RunSummary):
     """A run with a page of its journal.
 
@@ -414,6 +421,7 @@ class Run(RunSummary):
         length: The number of entries in the whole journal.
     """
 
+    next_steps: tuple[NextStep, ...]
     is_cancelled: bool
     has_more_children: bool
     shows_values: bool

@@ -179,11 +179,11 @@ class _Handler(BaseHTTPRequestHandler):
         address = monitor.address_of(query.get("node", ""))
         if address is None:
             return 404, {"error": "no such node"}
+        # The command's user decides this, and not the browser.
+        query["values"] = "show" if self.server.shows_values else "hide"
         if path == "/api/runs":
             return 200, monitor.run_query(query_runs, query, address)
         if path == "/api/run":
-            # The command's user decides this, and not the browser.
-            query["values"] = "show" if self.server.shows_values else "hide"
             return 200, monitor.run_query(query_run, query, address)
         if path == "/api/process":
             return 200, monitor.run_query(query_process, query["process"], address)

@@ -69,7 +69,7 @@ class RunState(StrEnum):
 class RunStatus:
     """The state of a run, its current operation, its last error or "", and its attempts.
 
-    `failed` means that the run has completed with `Err`.
+    `failed` means that the run has completed with `Err`, which `error` then describes.
     """
 
     state: RunState

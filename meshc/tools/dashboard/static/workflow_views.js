@@ -9,7 +9,6 @@ import {pauseButton, pausedBadge, queues} from "./queue_view.js"
 import {link, route, runLink, state} from "./state.js"
 import {timeline} from "./timeline.js"
 
-// A completed run whose body has returned `Err` appears as failed.
 const STATUSES = ["queued", "running", "waiting", "blocked", "completed", "failed", "cancelled"]
 const PAGE = 200
 
@@ -20,11 +19,11 @@ const REASONS = new Map([
 ])
 
 const capitalize = word => word[0].toUpperCase() + word.slice(1)
-const isFinished = run => ["completed", "cancelled"].includes(run.status)
+const isFinished = run => ["completed", "failed", "cancelled"].includes(run.status)
 const statusBadge = status => html(`span.badge.${STATUSES.includes(status) ? status : ""}`, status)
 const reason = run => run.waits_for ? `for ${printable(run.waits_for, 100)}` : REASONS.get(run.state)
 const statusText = (run, classes) =>
-  [statusBadge(run.is_failed ? "failed" : run.status), reason(run) && html(`span.muted.${classes}`, ` ${reason(run)}`)]
+  [statusBadge(run.status), reason(run) && html(`span.muted.${classes}`, ` ${reason(run)}`)]
 const tagText = ({name, value}, limit) => `${printable(name, limit)}=${printable(value, limit)}`
 const tagLinks = tags => html("span.badges",
   tags.map(tag => html("a.badge", {href: listLink({tag: tag.name, value: tag.value})}, tagText(tag, 200))))
@@ -94,7 +93,7 @@ function list({runs, next}) {
         ["Since", run => html("span", {title: instant(run.since)}, `${duration((now - run.since) / 1000)} ago`), "number.muted"],
         ["Duration", run => span(run.created && (isFinished(run) ? run.since : now) - run.created), "number.widest"],
         ["Operation", run => printable(run.operation, 40), "widest"],
-        ["Last error", run => printable(run.error, 110), "fill.muted.wide"],
+        ["Error", run => printable(run.error, 110), "fill.muted.wide"],
       ], runs, run => `${run.workflow} ${run.id}`) : html("p.muted", "No run matches."),
       html("div.actions.pager",
         after && html("a.button", {href: link({after: null})}, "Newest"),
@@ -111,6 +110,9 @@ function runView(run) {
   const now = Math.max(state.time * 1000, run.since)
   const field = (name, ...value) => [html("dt", name), html("dd", value)]
   const isCompensating = run.first_compensation !== null && !isFinished(run)
+  const isStopped = ["blocked", "failed"].includes(run.status)
+  const nextSteps = run.next_steps.map(({text, command}) =>
+    html("p.muted", text, command ? [": ", html("code.command", command)] : "."))
   const change = action => changeButton({action, workflow: run.workflow, id: run.id})
   return [
     back,
@@ -119,11 +121,7 @@ function runView(run) {
         run.is_cancelled && run.status !== "cancelled" && html("span.badge.cancelled", "cancellation requested"),
         isCompensating && html("span.badge.compensation", "compensating"),
         html("div.actions", run.status === "blocked" && change("resume"), !isFinished(run) && change("cancel"))),
-      run.status === "blocked" && html("div.failure", html("b", "Blocked: "), printable(run.error, 2000),
-        html("p.muted", isCompensating
-          ? ["Fix the cause and resume the run. To skip the remaining compensations, run ", html("code", "meshc workflows cancel --force"), "."]
-          : "Fix the cause and resume the run, or cancel it.", !state.allowsControl &&
-          [" Use ", html("code", "meshc workflows"), ", or start the dashboard with ", html("code", "--control"), "."])),
+      isStopped && html("div.failure", html("b", `${capitalize(run.status)}: `), printable(run.error, 2000), nextSteps),
       html("dl.fields",
         field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),
         isFinished(run) && field("Duration", span(run.since - run.created)),
@@ -132,7 +130,8 @@ function runView(run) {
         run.node !== "" && field("Node", run.node),
         field("Arguments", html("code", printable(run.arguments, 1000))),
         run.result !== null && field("Result", html("code", printable(run.result, 1000))),
-        run.error !== "" && run.status !== "blocked" && field("Last error", printable(run.error, 2000)),
+        run.error !== "" && !isStopped && field("Error", printable(run.error, 2000)),
+        nextSteps.length > 0 && !isStopped && field("Next steps", nextSteps),
         run.parent && field("Parent", runAnchor(run.parent)),
         run.children.length > 0 && field("Unfinished children", html("span.badges", run.children.slice(0, 20).map(runAnchor),
           (run.children.length > 20 || run.has_more_children) && html("span.muted", "and more"))),

@@ -26,13 +26,16 @@ from meshrt.durable.workflows.rules.journal import Entry, Operation
 from meshrt.durable.workflows.rules.record import (
     COMPLETED,
     RETRYING,
+    RETURNED,
     TYPE_PREFIX,
+    UNDESCRIBED,
     WAITING,
     Address,
     Record,
     Result,
     short_name,
 )
+from meshrt.durable.workflows.rules.remedies import remedies
 from meshrt.durable.workflows.rules.requests import CancelRun, ResumeRun
 from meshrt.library.run_options import tags_problem
 from meshrt.process.core.run_state import RunLocal
@@ -44,11 +47,11 @@ from meshrt.system.crash.python_traceback import positions_only
 MAX_ROWS: Final = 500
 """The largest number of runs or entries in a reply."""
 
-# The status under which the completed runs with an `Err` are counted and listed.
-_FAILED: Final = "failed"
-
 # The bytes beyond which a value is described by its size. Deserializing it would stall the node.
 _MAX_VALUE: Final = 16_384
+
+# The same for the `Err` of a failed run, of which a list has hundreds.
+_MAX_ERR: Final = 1024
 
 # The number of unread signals whose values a reply has.
 _MAX_SIGNALS: Final = 20
@@ -104,11 +107,11 @@ async def reply_to(store: SqlStore, subject: str, request: str, limit: int) -> R
     if not isinstance(fields, dict) or not all(isinstance(v, str) for v in fields.values()):
         raise ValueError("invalid query from meshc observe")
     limit = min(limit, MAX_ROWS)
+    shows_values = fields.get("values") == "show"
     if subject == "runs":
-        return await _list_runs(store, fields, limit)
+        return await _list_runs(store, fields, limit, shows_values)
     if subject == "control":
         return await _control(store, fields)
-    shows_values = fields.get("values") == "show"
     address = runs.address_of(fields.get("workflow", ""), fields.get("id", ""))
     first = max(int(fields["first"]), 1) if "first" in fields else None
     stored = await details.read_details(store, address, limit, first)
@@ -116,9 +119,8 @@ async def reply_to(store: SqlStore, subject: str, request: str, limit: int) -> R
         return {"run": None}
     if stored.run.record is None:
         raise ValueError(stored.run.error)
-    previews = Previews()
-    show: _Show = (lambda value: previews.show([value])) if shows_values else message_name
-    run = _describe(stored, stored.run.record, show)
+    show = _show_of(shows_values)
+    run = _summary(stored.run, shows_values) | _describe(stored, stored.run.record, show)
     room = _MAX_TRACEBACKS
     for row in filter(None, [run["pending"], *reversed(run["entries"])]):
         if text := row.get("traceback"):
@@ -173,18 +175,19 @@ def _log_change(action: str, subject: str) -> None:
     log.write("warning", f"a dashboard has asked to {action} {subject}", logger="mesh.workflows")
 
 
-async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Reply:
-    if (status := fields.get("status")) not in (None, *runs.STATUSES, _FAILED):
-        raise ValueError(f"the status must be one of {', '.join(runs.STATUSES)}, {_FAILED}")
+async def _list_runs(
+    store: SqlStore, fields: dict[str, str], limit: int, shows_values: bool
+) -> Reply:
+    if (status := fields.get("status")) not in (None, *runs.STATUSES):
+        raise ValueError(f"the status must be one of {', '.join(runs.STATUSES)}")
     tags = [(fields["tag"], fields.get("value", ""))] if "tag" in fields else []
     if problem := tags_problem(tags):
         raise ValueError(problem)
     criteria = runs.Filter(
         fields.get("workflow", ""),
-        () if status in (None, _FAILED) else (fields["status"],),
+        (status,) if status else (),
         prefix=fields.get("prefix", ""),
         tags=tags,
-        failed=status == _FAILED if status in (_FAILED, COMPLETED) else None,
     )
     after = Cursor.parse(fields["after"]) if "after" in fields else None
     page = await runs.list_runs(store, criteria, limit + 1, after)
@@ -194,25 +197,20 @@ async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Rep
     )
     paused = [queue.name for queue in found if queue.is_paused]
     return {
-        "counts": [count._asdict() for count in await _counts(store)],
+        "counts": [count._asdict() for count in await runs.count_runs(store)],
         "queues": [
             asdict(queue) | {"deepest": [key._asdict() for key in queue.deepest]} for queue in found
         ],
         "runs": [
-            _summary(run) | {"waits_for": queues.waits_for(run.workflow, run.record, paused)}
+            _summary(run, shows_values)
+            | {"waits_for": queues.waits_for(run.workflow, run.record, paused)}
             for run in page[:limit]
         ],
         "next": page[-2].cursor.text if len(page) > limit else None,
     }
 
 
-async def _counts(store: SqlStore) -> list[runs.Count]:
-    failed = await runs.count_runs(store, runs.Filter(failed=True))
-    others = await runs.count_runs(store, runs.Filter(failed=False))
-    return sorted([*others, *(count._replace(status=_FAILED) for count in failed)])
-
-
-def _summary(run: StoredRun) -> Reply:
+def _summary(run: StoredRun, shows_values: bool) -> Reply:
     record = run.record
     return {
         "workflow": run.workflow,
@@ -222,9 +220,24 @@ def _summary(run: StoredRun) -> Reply:
         "since": run.since,
         "created": record and record.start.time,
         "operation": str((record and record.shown_operation) or ""),
-        "error": run.error,
-        "is_failed": run.is_failed,
+        "error": _error(run, shows_values),
     }
+
+
+def _error(run: StoredRun, shows_values: bool) -> str:
+    """Return the error of a run. An `Err` is its result, so it may show only its constructor."""
+    result = run.record.result if run.record and run.is_failed else None
+    if result is None or (shows_values and run.error != UNDESCRIBED):
+        return run.error
+    if result.row_size or len(result.data) > _MAX_ERR:
+        return UNDESCRIBED
+    show = _show_of(shows_values)
+    return RETURNED + _value(result.data, lambda error: f"Err({show(error._0)})")
+
+
+def _show_of(shows_values: bool) -> _Show:
+    previews = Previews()
+    return (lambda value: previews.show([value])) if shows_values else message_name
 
 
 def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
@@ -232,7 +245,9 @@ def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
     parent = record.start.parent
     result = record.result if record.state == COMPLETED else None
     first_compensation = record.saga.first_compensation if record.saga else None
-    return _summary(stored.run) | {
+    address = Address(stored.run.type, stored.run.id)
+    return {
+        "next_steps": [remedy._asdict() for remedy in remedies(address, record)],
         "node": record.fence.node if record.fence else "",
         "tags": [{"name": name, "value": value} for name, value in stored.tags],
         "parent": _link(parent.type, parent.id) if parent else None,

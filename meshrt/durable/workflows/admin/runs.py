@@ -19,16 +19,17 @@ from meshrt.durable.store.queries import header, run_lists
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.workflows.rules.record import (
     COMPLETED,
+    FAILED,
     FINISHED,
     PUBLIC_STATES,
     TYPE_PREFIX,
     Record,
 )
 
-STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
-"""The values of `PUBLIC_STATES`, in the order in which a run passes them."""
+STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "failed", "cancelled")
+"""The values of `Record.status`, in the order in which a run passes them."""
 
-UNFINISHED: Final = tuple(status for status in STATUSES if status not in FINISHED)
+UNFINISHED: Final = tuple(status for status in STATUSES if status not in (*FINISHED, FAILED))
 
 
 class Count(NamedTuple):
@@ -69,7 +70,7 @@ class StoredRun(NamedTuple):
         since, type, key: As in `RunRow`.
         state: The stored state, which is a key of `PUBLIC_STATES`.
         record: The record, or None if it cannot be read.
-        error: The run's last error, or the reason why its record cannot be read.
+        error: The `Record.cause`, or the reason why its record cannot be read.
     """
 
     since: int
@@ -92,7 +93,7 @@ class StoredRun(NamedTuple):
     @property
     def status(self) -> str:
         """The one of `STATUSES` that the run has."""
-        return PUBLIC_STATES.get(self.state, self.state)
+        return self.record.status if self.record else PUBLIC_STATES.get(self.state, self.state)
 
     @property
     def is_failed(self) -> bool:
@@ -119,9 +120,8 @@ class Filter(NamedTuple):
         prefix: The start of the id.
         before, after: Bounds of the time at which the run has entered its state, in milliseconds
             since the Unix epoch. Only `after` is inclusive.
-        error: A part of the last error.
+        error: A part of `StoredRun.error`.
         tags: The names and values of some of its tags, without a `run_options.tags_problem`.
-        failed: Whether it has completed with `Err`.
     """
 
     workflow: str = ""
@@ -131,14 +131,12 @@ class Filter(NamedTuple):
     after: int | None = None
     error: str = ""
     tags: Sequence[tuple[str, str]] = ()
-    failed: bool | None = None
 
     def for_index(self) -> run_lists.RunFilter:
         """Return the conditions that select the candidates."""
-        # `failed` is indexed only together with the state.
-        implied = {None: (), True: (COMPLETED,), False: STATUSES}[self.failed]
-        statuses = self.statuses or implied
+        statuses = [COMPLETED if status == FAILED else status for status in self.statuses]
         states = [state for state, status in PUBLIC_STATES.items() if status in statuses]
+        flags = {status == FAILED for status in self.statuses}
         return run_lists.RunFilter(
             type=TYPE_PREFIX + self.workflow if self.workflow else "",
             states=states if statuses else None,
@@ -147,14 +145,24 @@ class Filter(NamedTuple):
             after=self.after,
             content=self.error,
             tags=self.tags,
-            failed=self.failed,
+            failed=flags.pop() if len(flags) == 1 and COMPLETED in statuses else None,
         )
+
+    def split(self) -> list[Filter]:
+        """Return a filter for the failed runs and one for the others, if this one has both.
+
+        A single query of the index cannot select failed and blocked runs without completed ones.
+        """
+        others = [status for status in self.statuses if status != FAILED]
+        if FAILED not in self.statuses or not others:
+            return [self]
+        return [self._replace(statuses=[FAILED]), self._replace(statuses=others)]
 
     def accepts(self, run: StoredRun) -> bool:
         """Return whether a candidate matches, now that its record has been read."""
-        if run.record is not None and self.failed not in (None, run.is_failed):
-            return False
-        return self.error in run.error and (not self.statuses or run.status in self.statuses)
+        # For a damaged record, the index has decided.
+        has_status = not self.statuses or run.record is None or run.status in self.statuses
+        return has_status and self.error in run.error
 
 
 def id_of(key: bytes) -> str:
@@ -184,8 +192,10 @@ async def count_runs(store: SqlStore, criteria: Filter | None = None) -> list[Co
         async for page in scan(store, criteria):
             counts.update((run.workflow, run.status) for run in page)
     else:
-        for type_, state, runs in await run_lists.count(store, criteria.for_index()):
-            counts[type_.removeprefix(TYPE_PREFIX), PUBLIC_STATES.get(state, state)] += runs
+        for part in criteria._replace(statuses=criteria.statuses or STATUSES).split():
+            for type_, state, runs in await run_lists.count(store, part.for_index()):
+                status = FAILED if FAILED in part.statuses else PUBLIC_STATES[state]
+                counts[type_.removeprefix(TYPE_PREFIX), status] += runs
     return [Count(*group, runs) for group, runs in sorted(counts.items())]
 
 
@@ -196,6 +206,13 @@ async def list_runs(
 
     This sorts the index entries that match. With `Filter.error`, it also searches their records.
     """
+    runs = [run for part in criteria.split() for run in await _latest(store, part, limit, after)]
+    return sorted(runs, key=lambda run: run.cursor, reverse=True)[:limit]
+
+
+async def _latest(
+    store: SqlStore, criteria: Filter, limit: int, after: Cursor | None
+) -> list[StoredRun]:
     runs: list[StoredRun] = []
     # A string that many records have outside of their errors must not cause many small pages.
     size = max(limit, PAGE) if criteria.error else limit
@@ -269,4 +286,4 @@ def _run(row: run_lists.ListedRun, state: StateRow) -> StoredRun:
         record = Record.from_stored(decode_term(state.state or b""))
     except UnreadableState as error:
         return StoredRun(*row, None, f"the record cannot be read: {error}")
-    return StoredRun(row.since, row.type, row.key, record.state, record, record.error)
+    return StoredRun(row.since, row.type, row.key, record.state, record, record.cause)

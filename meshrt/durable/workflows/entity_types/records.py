@@ -34,7 +34,6 @@ from meshrt.durable.workflows.rules.commands import (
     AdvanceReply,
     Emit,
     Fail,
-    Finish,
 )
 from meshrt.durable.workflows.rules.journal import STEP
 from meshrt.durable.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
@@ -57,6 +56,7 @@ from meshrt.durable.workflows.rules.record import (
     short_name,
     uid_of,
 )
+from meshrt.durable.workflows.rules.remedies import remedies
 from meshrt.durable.workflows.rules.slots import Lane, Slot
 from meshrt.durable.workflows.rules.streams import AwaitStream, ReadStream
 from meshrt.durable.workflows.scheduling.dispatcher import current_dispatcher
@@ -108,12 +108,10 @@ class _Turn:
     Attributes:
         record: The run, or None if it does not exist.
         is_cause_logged: Whether the log has an error for the failure that blocks the run.
-        error: The description of the `Err` with which the turn finishes the run, or "".
     """
 
     def __init__(self, state: Term) -> None:
         self.is_cause_logged = False
-        self.error = ""
         self._state = state
         self._turn = turn = current_turn("Workflow")
         self._dispatcher = current_dispatcher()
@@ -274,17 +272,11 @@ class _Turn:
         if WORKFLOWS[address.type].on_settled is not None:
             return
         if record.is_failed:
-            text = f"{logs.title(address)} has returned {self.error}"
+            text = f"{logs.title(address)} has failed: {record.error}"
             logs.write_failure("warning", "failed runs", address, text)
         elif record.state == BLOCKED:
-            remedy = f"Fix the cause and run `meshc workflows resume {name} ID`"
-            if record.is_stranded:
-                remedy = "Run `meshc workflows check PROJECT` to see the remedy"
-            force = " --force" if record.is_committed or record.is_compensating else ""
-            text = (
-                f"{logs.title(address)} is blocked: {record.error}. {remedy}, or run "
-                f"`meshc workflows cancel {name} ID{force}`"
-            )
+            advice = map(str, remedies(address, record))
+            text = ". ".join([f"{logs.title(address)} is blocked: {record.error}", *advice])
             # An error tracker should get one event for one failure.
             level = "warning" if self.is_cause_logged else "error"
             logs.write_failure(level, "blocked runs", address, text)
@@ -434,7 +426,6 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         return AdvanceReply(STOPPED).to_term()
     base = record.base
     turn.is_cause_logged = isinstance(request.command, Fail) and request.command.is_logged
-    turn.error = request.command.error if isinstance(request.command, Finish) else ""
     verdict = Lifecycle(record, turn).advance(request.progress, request.command)
     if record.base != base:
         for instrument in INSTRUMENTS:

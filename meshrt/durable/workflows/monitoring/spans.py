@@ -78,7 +78,7 @@ class _Tracer(WorkflowInstrument):
             span.fail(record.error)
         elif record.is_failed:
             span.fail("the workflow returned `Err`")
-        _describe(span, address, record.state)
+        _describe(span, address, record.status)
         span.finish()
 
     def trace_received(self, me: Process, trace: str) -> None:

@@ -31,7 +31,7 @@ from meshrt.durable.workflows.admin.runs import STATUSES, Filter, StoredRun
 from meshrt.durable.workflows.engine import outcomes
 from meshrt.durable.workflows.operations import gateway
 from meshrt.durable.workflows.registry import Workflow
-from meshrt.durable.workflows.rules.record import TYPE_PREFIX
+from meshrt.durable.workflows.rules.record import COMPLETED, FAILED, TYPE_PREFIX
 from meshrt.library.run_options import tags_problem
 from meshrt.process.core.process import Process
 from meshrt.values import Variant, workflow_state
@@ -130,9 +130,17 @@ def _query(me: Process, driver: Driver, read: _Read, seconds: float) -> Generato
 
 async def _perform(read: _Read, store: SqlStore) -> tuple[tuple[Listed, ...] | int, bytes | None]:
     """Return some runs or their number, and the next read's `after`, which is None at the end."""
-    selected = (read.status,) if read.status else ()
+    # For programs, a failed run is a completed one with the flag `failed`.
+    selected = [
+        status
+        for status in STATUSES
+        if read.status in ("", COMPLETED if status == FAILED else status)
+        and read.failed in (None, status == FAILED)
+    ]
+    if not selected:
+        return () if read.limit else 0, None
     name = read.type.removeprefix(TYPE_PREFIX)
-    criteria = Filter(name, selected, tags=read.tags, failed=read.failed)
+    criteria = Filter(name, () if len(selected) == len(STATUSES) else selected, tags=read.tags)
     if read.limit:
         page, end = await stored_runs.next_runs(store, criteria, read.after, read.limit)
         return tuple(map(_listed, page)), end
@@ -155,7 +163,7 @@ def _list(me: Process, connection: Connection, request: ClientRequest) -> Genera
             type_.startswith(TYPE_PREFIX)
             and gateway.are_tags(tags)
             and not tags_problem(tags)
-            and status in ("", *STATUSES)
+            and status in ("", *outcomes.STATES)
             and len(after) <= 2 * MAX_NAME
             and 0 <= limit <= PAGE_SIZE
         ):

@@ -4,6 +4,7 @@ positional  the encoding of named fields as tuples, which keeps the fields of la
 journal     operations, their recorded outcomes, and replay
 compensation  the tries of a compensation that has returned `Err`
 record      the stored record of a run
+remedies    the next steps for a run that has a problem
 requests    the requests to a record
 options     the priority, the delay and the tags of a start
 commands    the commands of an attempt, and the verdicts on them

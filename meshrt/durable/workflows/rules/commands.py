@@ -122,7 +122,7 @@ class Restart(Positional, tag="restart"):
 class Finish(Positional, tag="finish", required=1):
     """Complete the run with a serialized result, or without one as cancelled.
 
-    `error` describes a result that is an `Err`, for the log.
+    `error` describes a result that is an `Err`.
     """
 
     result: bytes | None

@@ -50,6 +50,7 @@ from meshrt.durable.workflows.rules.record import (
     QUEUED,
     REQUESTED,
     RETRYING,
+    RETURNED,
     RUNNING,
     WAITING,
     Address,
@@ -472,6 +473,8 @@ class Lifecycle:
             case commands.Restart():
                 return self._restart(command.arguments)
             case commands.Finish():
+                if command.is_failed:
+                    self._failures.error = RETURNED + command.error
                 return self._finish(command.result, is_failed=command.is_failed)
         assert_never(command)
 
@@ -895,8 +898,8 @@ class Lifecycle:
         context = self._context
         if (operation := record.operation) is not None:
             times = record.reached, context.now
-            attempts = max(record.attempts, 1)
-            entry = Entry(operation, journal.CANCELLED, journal.NOTHING, *times, attempts)
+            attempts = max(record.attempts, 1), record.cause, record.traceback
+            entry = Entry(operation, journal.CANCELLED, journal.NOTHING, *times, *attempts)
             context.append(record.uid, record.position, entry.encode())
             record.position += 1
 

@@ -58,6 +58,15 @@ PUBLIC_STATES: Final[dict[str, Status]] = {
 }
 """The state that users see for each stored one."""
 
+FAILED: Final = "failed"
+"""The status that operators see for a run that has completed with `Err`. It is never stored."""
+
+RETURNED: Final = "the workflow returned "
+"""The start of the error of such a run. The description of its `Err` follows."""
+
+UNDESCRIBED: Final = RETURNED + "Err(…)"
+"""Its error if the description is not available."""
+
 # The levels of cancellation.
 REQUESTED: Final = 1
 ABANDONED: Final = 2
@@ -198,7 +207,7 @@ class Failures(Positional, required=0):
     """The errors of a run, and the attempts of its pending operation that had no result.
 
     Attributes:
-        error: The last error, also of an earlier operation.
+        error: The last error, also of an earlier operation. See `Record.cause`.
         failed, crashes: The attempts that have failed, or were lost with their node.
         excused: The other attempts that are over, and count towards no limit. They were interrupted
             through no fault of their own, or precede a resumption.
@@ -402,8 +411,10 @@ class Record(Positional, required=17):
 
     @property
     def error(self) -> str:
-        """The last error, or ""."""
-        return self.failures.error if self.failures else ""
+        """The last error, even if the run has overcome it, or ""."""
+        error = self.failures.error if self.failures else ""
+        # Up to 0.6.0, a failed run kept the error of an earlier operation instead of its own.
+        return UNDESCRIBED if self.is_failed and not error.startswith(RETURNED) else error
 
     @property
     def traceback(self) -> str:
@@ -461,6 +472,23 @@ class Record(Positional, required=17):
         return self.children.awaited if self.children else None
 
     # Derived facts.
+
+    @property
+    def status(self) -> str:
+        """The status that operators see. Programs see `PUBLIC_STATES` and `is_failed`."""
+        return FAILED if self.is_failed else PUBLIC_STATES[self.state]
+
+    @property
+    def cause(self) -> str:
+        """The error that explains the run's state, or "" if the run has overcome its errors."""
+        if self.state == CANCELLED:
+            # The run was blocked, and no compensation can have replaced that error.
+            is_current = self.cancellation == ABANDONED and not self.has_compensations
+        else:
+            has_attempts = self.failures is not None and self.failures.attempts > 0
+            is_stuck = self.state in (BLOCKED, RETRYING, OFFERED)
+            is_current = self.is_failed or is_stuck or has_attempts
+        return self.error if is_current else ""
 
     @property
     def indexed(self) -> tuple[str, int, int, str, str, str, int, int, int, int]:

@@ -93,7 +93,7 @@ def test_blocked_run_is_abandoned_only_by_force(
     program: Program, capfd: pytest.CaptureFixture[str]
 ) -> None:
     run = program.run(program.undo(), commit, panic)
-    assert "ID --force`" in capfd.readouterr().err
+    assert "cancel --force flow a`" in capfd.readouterr().err
     run.cancel()
     assert run.state == "blocked"
     (stored,) = program.call(in_trio, runs.find_runs, program.store, addresses(run))

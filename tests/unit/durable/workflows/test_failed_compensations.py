@@ -61,7 +61,7 @@ def test_error_blocks_the_run_before_the_remaining_compensations(
     assert run.journal == ["step refund returned", "compensation failed"]
     run.cancel()
     assert (run.state, program.effects) == ("blocked", ["refund"])
-    assert "`meshc workflows cancel flow ID --force`" in capfd.readouterr().err
+    assert "`meshc workflows cancel --force flow a`" in capfd.readouterr().err
     run.force_cancel()
     assert (run.result, program.effects) == (CANCELLED, ["refund"])
 
@@ -371,6 +371,7 @@ def test_run_that_returns_an_error_is_logged_once_without_secrets(
     run.signal()
     program.restart()
     program.run(lambda: Ok(1), name="other")
-    lines = [line for line in capfd.readouterr().err.splitlines() if "has returned" in line]
+    lines = [line for line in capfd.readouterr().err.splitlines() if "has failed" in line]
     assert len(lines) == 1
-    assert 'the run `a` of flow has returned Err("postgres://***@db is down")' in lines[0]
+    cause = 'the workflow returned Err("postgres://***@db is down")'
+    assert f"the run `a` of flow has failed: {cause}" in lines[0]

@@ -69,7 +69,8 @@ def test_lists_and_counts_select_by_tags_state_and_failure(program: Program) -> 
         assert count(program, workflow, **options) == len(ids)
     assert [*page(program, workflow, 3, after_id="1")] == ["2", "3", "4"]
     assert page(program, workflow, 0) == {}
-    assert page(program, workflow)["1"] == RunStatus(workflow_state.Completed, "", "", 0, True)
+    error = 'the workflow returned Err("no")'
+    assert page(program, workflow)["1"] == RunStatus(workflow_state.Completed, "", error, 0, True)
 
 
 @pytest.mark.usefixtures("caller")
