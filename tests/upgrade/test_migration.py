@@ -15,8 +15,9 @@ lazy import psycopg
 
 from meshrt.durable.store import migration, schema
 from meshrt.durable.store.bulk.contents import PREVIOUS_MESSAGES, STATES
+from meshrt.durable.store.conformance.rows import page
 from meshrt.durable.store.distributed.store import DistributedStore
-from meshrt.durable.store.interface import StoreError, StoreUnavailable
+from meshrt.durable.store.interface import StoreError, StoreFailure, StoreUnavailable
 from meshrt.durable.store.opening import command_store, is_distributed
 from meshrt.durable.store.tables import SqlStore
 from tests.store.stores import Store, joined, using
@@ -39,7 +40,9 @@ SELECT table_name::text, concat_ws(' ', ordinal_position, column_name, data_type
     column_default, generation_expression)
 FROM information_schema.columns WHERE regexp_like(table_name, '^_mesh_store(?!_view_[0-9])')
 UNION ALL SELECT tablename, indexdef FROM pg_indexes
-WHERE regexp_like(tablename, '^_mesh_store(?!_view_[0-9])')"""
+WHERE regexp_like(tablename, '^_mesh_store(?!_view_[0-9])')
+UNION ALL SELECT relname, reloptions::text FROM pg_class
+WHERE relkind = 'r' AND regexp_like(relname, '^_mesh_store(?!_view_[0-9])')"""
 
 
 @pytest.fixture(
@@ -165,13 +168,36 @@ def test_commands_use_the_old_schema_without_migrating_it(old: Store, tmp_path: 
     project = DEPOT if is_distributed(old.setting) else STORES / "0.6.0/orders"
     commands = [f"store export {tmp_path / 'before'}", "store verify", "compat ."]
     commands += ["entities show Ledger casts", "entities failed", "workflows list"]
+    commands += ["entities list Ledger"]
+    before = layout(old), data(old)
     for command in commands:
         done = forking.meshc(command.split(), project, old.environment)
         assert done.returncode == 0, (command, done.stderr)
-    assert version(old) == schema.PREVIOUS_SCHEMA
+    assert (version(old), layout(old), data(old)) == (schema.PREVIOUS_SCHEMA, *before)
     migrate(old)
     assert old.meshc("store", "export", tmp_path / "after").returncode == 0
     assert (tmp_path / "before").read_bytes() == (tmp_path / "after").read_bytes()
+
+
+@pytest.mark.slow
+def test_no_page_is_written_into_the_old_schema(old: Store, tmp_path: Path) -> None:
+    """Mesh 0.6.0 would not search pages for evidence. Only a member or an import writes one."""
+    new = Store(tmp_path / "new.db")
+
+    async def write_page(store: SqlStore) -> None:
+        await (await joined(store, 404)).apply(pages=[page(1)])
+
+    using(new, write_page)
+    assert new.meshc("store", "export", tmp_path / "export").returncode == 0
+    old.sql("UPDATE _mesh_store SET package = ''")
+    for table in "members", "states", "messages", "requests", "runs", "journal", "controls":
+        old.sql(f"DELETE FROM ~{table}")
+    # Like a command, this opens the store without migrating it.
+    with pytest.raises(StoreFailure, match="schema_7"):
+        using(old, write_page)
+    refused = old.meshc("store", "import", tmp_path / "export")
+    assert refused.returncode == 1 and "set MESH_STORE to" in refused.stderr, refused.stderr
+    assert (version(old), old.sql("SELECT 1 FROM ~journal")) == (schema.PREVIOUS_SCHEMA, [])
 
 
 @pytest.mark.slow

@@ -127,6 +127,7 @@ class Driver:
         self.writer = Writer(
             self.host, store, clock, lambda: secrets.randbits(63) or 1, self.admission
         )
+        self.writer.announce_pause = self._announce_pause
         self.views = ViewHosting(self.host, self.writer, store, clock)
         self.censuses: list[Census] = []
         self.add_census(SnapshotTally(clock))

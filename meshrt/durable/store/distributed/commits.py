@@ -11,7 +11,8 @@ Only a statement with one constant row has `ON CONFLICT`. For any other, Cockroa
 that its statistics show as small, and the commit then waits for those of all other members.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import batched
 from typing import Final
 
 from meshrt.durable.store import tables
@@ -27,6 +28,8 @@ from meshrt.durable.store.distributed.statements import (
 from meshrt.durable.store.interface import LEASE_PREFIX, NEVER, Commit, Message
 from meshrt.durable.store.statements import Row, Statement, via
 lazy from meshrt.durable.store.distributed.views import PLAIN
+
+_DROPPED_PER_STATEMENT: Final = 1000
 
 _LOCK: Final = """
 INSERT INTO _mesh_store_fences VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET seq = excluded.seq"""
@@ -77,6 +80,7 @@ _CLAIMS: Final = (
 _TRIM: Final = """
 DELETE FROM _mesh_store_journal
 WHERE bucket = $1 AND type = $2 AND key = $3 AND stream = $4 AND position < $5"""
+_WRITE_JOURNAL: Final = tables.WRITE_JOURNAL.format(rows="VALUES {rows}")
 _DELETE_PAGES: Final = """
 DELETE FROM _mesh_store_journal WHERE (bucket, type, key, stream, position) IN ({rows})"""
 _IS_LISTED_REQUEST: Final = "(bucket, type, key, id) IN ({rows})"
@@ -85,20 +89,21 @@ UPDATE _mesh_store_claims SET changed_by = $1, stamp = $2
 WHERE owner + 0 = $1 AND (bucket, name) IN ({rows})"""
 
 
-def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> list[Statement]:
-    """Return the transaction of `commit`, whose new messages get `ids`."""
+def statements(commit: Commit, ids: Sequence[int], purge: Purge) -> Iterator[Statement]:
+    """Yield the transaction of `commit`, whose new messages get `ids`."""
     member = commit.member
     marks = {view.type: view.id for view in commit.views}
     states = [(*row, marks.get(row.type, 0)) for row in commit.states]
     # Deletions come first, because they must not affect the rows that this commit writes.
-    return [
+    yield from [
         (_LOCK, (member.id, member.seq)),
         required((_IS_NEXT, (member.id, member.seq))),
         *_message_changes(commit),
         *_deletions(commit, purge),
-        *with_rows(
-            tables.WRITE_JOURNAL.format(rows="VALUES {rows}"), [*commit.journal, *commit.pages]
-        ),
+    ]
+    yield from _page_changes(commit)
+    yield from [
+        *with_rows(_WRITE_JOURNAL, commit.journal),
         *with_keyed_rows(_RUNS, commit.runs, 2),
         *with_keyed_rows(_STATES, states, 2, member.id, member.age),
         *_view_rows(commit),
@@ -123,6 +128,15 @@ def insertion(messages: Sequence[Message], ids: Sequence[int]) -> list[Statement
 def with_id_buckets(rows: Sequence[Row]) -> list[Row]:
     """Prefix rows that start with the id of a message with the rest of its primary key."""
     return [(abs(row[0]) % len(BUCKETS), *row) for row in rows]
+
+
+def _page_changes(commit: Commit) -> Iterator[Statement]:
+    # A commit may rewrite a whole state, which is too large for one statement.
+    for dropped in batched(commit.dropped_pages, _DROPPED_PER_STATEMENT, strict=False):
+        yield from with_rows(_DELETE_PAGES, with_buckets(dropped))
+    for pages in tables.page_batches(commit.pages):
+        yield from with_rows(_DELETE_PAGES, with_buckets(page[:4] for page in pages))
+        yield from with_rows(_WRITE_JOURNAL, pages)
 
 
 def _view_rows(commit: Commit) -> list[Statement]:
@@ -156,7 +170,6 @@ def _deletions(commit: Commit, purge: Purge) -> list[Statement]:
     is_retained = f"{_IS_LISTED_REQUEST} AND expiry + 0 = {NEVER}"
     changes: list[tuple[str, Sequence[Row]]] = [
         (_DELETE_ROWS.format("journal", "{rows}"), commit.cleared),
-        (_DELETE_PAGES, [*commit.dropped_pages, *[row[:4] for row in commit.pages]]),
         (_DELETE_ROWS.format("runs", "{rows}"), commit.cleared),
         (f"DELETE FROM _mesh_store_requests WHERE {is_expired}", purge.expired),
         (tables.RESET_EXPIRY.format(now=NOW, guard=is_expired), purge.held),

@@ -1,6 +1,7 @@
 """A connection whose statements are serializable, and are repeated after a conflict."""
 
 import random
+import secrets
 from collections.abc import Sequence
 from typing import Any, Final
 
@@ -30,6 +31,10 @@ _MAX_DELAY: Final = 0.25
 # CockroachDB's default limit for a message. Version 19.2 drops the connection without a reason.
 _MAX_MESSAGE: Final = 16 << 20
 
+# The characters of a statement that is prepared if its transaction does not fit in a message.
+_LONG_STATEMENT: Final = 16 << 10
+
+_SEPARATOR: Final = ";\n"
 _BEGIN: Final = "BEGIN ISOLATION LEVEL SERIALIZABLE"
 # A pipeline must not write, because it would hold its locks while this node is paused.
 _BEGIN_READING: Final = f"{_BEGIN} READ ONLY".encode()
@@ -74,17 +79,51 @@ class DistributedConnection(Connection):
             sql = adapted(sql, self.is_cockroach)
             return PLACEHOLDER.sub(lambda match: _literal(escaping, values[int(match[1]) - 1]), sql)
 
+        texts = []
+        size = len(_transaction(()))
         try:
-            body = "".join(f"{bind(*statement)};\n" for statement in statements)
+            for statement in statements:
+                texts.append(bind(*statement))
+                size += len(texts[-1].encode()) + len(_SEPARATOR)
+                if len(texts[-1]) > _LONG_STATEMENT:
+                    await trio.lowlevel.checkpoint()
         except (OperationalError, UnicodeError) as error:
             raise self._abandon(error) from None
+        if size >= _MAX_MESSAGE:
+            return await self._transact_prepared(texts)
+        return await self._send(_transaction(texts))
+
+    async def _transact_prepared(self, texts: Sequence[str]) -> list[Row]:
+        """Send each long statement in a message of its own, and then run the transaction.
+
+        A prepared statement holds no lock. Its name is unique, because a pooler may change the
+        session. The transaction then fails instead of running the statement of another node.
+        """
+        prefix = f"mesh_{secrets.token_hex(8)}"
+        names: list[str] = []
+        body = []
         try:
-            return await self.run(f"{_BEGIN};\n{body}COMMIT", None)
+            for text in texts:
+                if len(text) <= _LONG_STATEMENT:
+                    body.append(text)
+                    continue
+                name = f"{prefix}_{len(names)}"
+                await self._send(f"PREPARE {name} AS {text}")
+                names.append(name)
+                body.append(f"EXECUTE {name}")
+            return await self._send(_transaction(body))
+        finally:
+            if names and self._connection is not None:
+                await self._send("; ".join(f"DEALLOCATE {name}" for name in names))
+
+    async def _send(self, sql: str) -> list[Row]:
+        try:
+            return await self.run(sql, None)
         except StoreUnavailable as error:
-            if not self.is_cockroach or (size := len(body.encode())) <= _MAX_MESSAGE:
+            if not self.is_cockroach or (size := len(sql.encode())) <= _MAX_MESSAGE:
                 raise
             raise StoreUnavailable(
-                f"{error}. The transaction has {size} bytes of SQL, and CockroachDB accepts 16 MiB "
+                f"{error}. A statement has {size} bytes of SQL, and CockroachDB accepts 16 MiB "
                 "by default. Write less at once, or raise sql.conn.max_read_buffer_message_size"
             ) from None
 
@@ -138,6 +177,10 @@ class DistributedConnection(Connection):
         if self._connection is not None and self._address is not None:
             avoid(self._address)
         super().close()
+
+
+def _transaction(texts: Sequence[str]) -> str:
+    return _SEPARATOR.join((_BEGIN, *texts, "COMMIT"))
 
 
 def _literal(escaping: pq.abc.Escaping, value: object) -> str:

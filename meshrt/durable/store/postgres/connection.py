@@ -7,8 +7,9 @@ also works through a connection pooler.
 
 from collections.abc import Sequence
 from contextlib import suppress
+from itertools import batched
 from struct import Struct
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import trio
 from psycopg import OperationalError, pq
@@ -80,6 +81,16 @@ _pack_length: Final = Struct("!i").pack
 _pack_integer: Final = Struct("!iq").pack
 _pack_header: Final = Struct("!iiiii").pack
 _NULL: Final = _pack_length(-1)
+
+# The elements of an array that `encode_gradually` encodes between two checkpoints.
+_ELEMENTS_PER_STEP: Final = 8192
+
+
+class _Encoded(NamedTuple):
+    """A parameter in its binary format."""
+
+    oid: int
+    data: bytes
 
 
 class Connection:
@@ -349,11 +360,27 @@ def encode_parameters(parameters: Sequence[Any]) -> Sequence[Any]:
     return [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
 
 
+async def encode_gradually(parameters: Sequence[Any]) -> list[Any]:
+    """Return equivalent parameters whose arrays are encoded. Other tasks run in the meantime."""
+    encoded = list(parameters)
+    for index, value in enumerate(parameters):
+        if value.__class__ is tuple:
+            kind, items = value
+            parts = [_array_header(kind, len(items))]
+            for batch in batched(items, _ELEMENTS_PER_STEP, strict=False):
+                parts.append(_elements(kind, batch))
+                await trio.lowlevel.checkpoint()
+            encoded[index] = _Encoded(_ARRAY_OIDS[kind], b"".join(parts))
+    return encoded
+
+
 def _encode(value: Any) -> tuple[int, bytes]:
     """Return a parameter's type OID and binary format (`array_recv` in PostgreSQL's source)."""
     kind = value.__class__
     if kind is int:
         return _OIDS[int], value.to_bytes(8, signed=True)
+    if kind is _Encoded:
+        return value.oid, value.data
     if kind is not tuple:
         return _OIDS[kind], value.encode() if kind is str else value
     kind, items = value
@@ -361,7 +388,11 @@ def _encode(value: Any) -> tuple[int, bytes]:
     # The rows of a commit usually have one entity type, one state type and no kept replies.
     is_uniform = count > 1 and items.count(items[0]) == count
     elements = _elements(kind, items[:1]) * count if is_uniform else _elements(kind, items)
-    return _ARRAY_OIDS[kind], _pack_header(1, 0, _OIDS[kind], count, 1) + elements
+    return _ARRAY_OIDS[kind], _array_header(kind, count) + elements
+
+
+def _array_header(kind: type, count: int) -> bytes:
+    return _pack_header(1, 0, _OIDS[kind], count, 1)
 
 
 def _elements(kind: type, items: Sequence[Any]) -> bytes:

@@ -4,8 +4,8 @@ A node that is paused in the middle of a transaction would hold the write lock a
 nodes. The child has its own process group, so it keeps running. It reads a whole request before it
 takes the lock, and releases the lock before it replies.
 
-Requests and replies are `marshal` data with a length prefix. This module imports little, so that
-the child starts quickly.
+Requests and replies are `marshal` data with a length prefix. A list of steps has no reply, and
+belongs to the next request. This module imports little, so that the child starts quickly.
 """
 
 import marshal
@@ -195,11 +195,17 @@ def serve(path: str) -> None:
     # quarter of the time of a row. Adapters are global, so only this process registers it.
     sqlite3.register_adapter(bytes, bytes.__bytes__)
     database = Database(path, read_only=False)
+    earlier: list[Step] = []
     with suppress(OSError), open(0, "rb") as requests, open(0, "wb", closefd=False) as replies:
         while size := int.from_bytes(requests.read(HEADER), "little"):
             data = requests.read(size)
             if len(data) < size:
                 break
-            replies.write(frame(database.run(*marshal.loads(data))))
+            if isinstance(request := marshal.loads(data), list):
+                earlier += request
+                continue
+            writes, steps, max_bytes = request
+            replies.write(frame(database.run(writes, [*earlier, *steps], max_bytes)))
+            earlier.clear()
             replies.flush()
     database.close()

@@ -1,6 +1,8 @@
 """The work of the stores' operations, as counts that do not depend on the machine's speed."""
 
-from collections.abc import Awaitable, Callable, Iterator
+import random
+from collections.abc import Awaitable, Callable, Iterable, Iterator
+from contextlib import aclosing
 from functools import partial
 from hashlib import sha256
 from typing import Any
@@ -14,6 +16,7 @@ from meshrt.durable.store.conformance.rows import (
     SHARD,
     entry,
     message,
+    page,
     published_view,
     references,
     request,
@@ -23,9 +26,11 @@ from meshrt.durable.store.conformance.rows import (
 from meshrt.durable.store.interface import (
     HELD,
     NEVER,
+    PAGES,
     Channel,
     Column,
     JournalRange,
+    JournalRow,
     Member,
     Queue,
     Retry,
@@ -222,7 +227,7 @@ UID = "a" * 32
 
 
 async def add_runs(store: SqlStore, first: int, last: int) -> None:
-    """Add runs with journals, rows to the journal of `k`, and retained requests."""
+    """Add runs with journals, rows and pages to the journal of `k`, and retained requests."""
     as_bytes = "CAST(n AS blob)" if isinstance(store, SqliteStore) else "n::text::bytea"
     numbers = """
         WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
@@ -231,6 +236,7 @@ async def add_runs(store: SqlStore, first: int, last: int) -> None:
     for table, values in [
         ("journal", "'Cart', $3, 'steps', n, $3, 0"),
         ("journal", f"'Cart', {as_bytes}, 'steps', 0, $3, 0"),
+        ("journal", f"'Cart', $3, '{PAGES}', n, $3, 0"),
         ("trims", f"'Cart', {as_bytes}, 'steps', 0"),
         (f"runs ({run_columns})", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent'"),
         ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''"),
@@ -255,6 +261,11 @@ async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int
             store.read_journals, [JournalRange("Cart", b"%d" % n, "steps", 0, 9) for n in range(50)]
         ),
         "trim": partial(node.commit, trims=[("Cart", b"k", "steps", first + 2)]),
+        "write pages": partial(node.commit, pages=[page(last), page(last + 1)]),
+        "drop pages": partial(
+            node.commit, dropped_pages=[("Cart", b"k", PAGES, n) for n in (last - 1, 2**40)]
+        ),
+        "read pages": partial(store.read_journal, "Cart", b"k", PAGES, last // 2, 2),
         "find held": partial(store.load, [], [("Cart", b"k", b"held")]),
         "renew held": partial(node.commit, purge=0),
         "release": partial(node.commit, released_requests=[("Cart", b"k", b"%d" % last)]),
@@ -286,6 +297,28 @@ def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: 
         # With these statistics, any purge through a pooler scans the requests.
         del small["renew held"]
     assert_constant(small, large)
+
+
+@pytest.mark.slow
+def test_replaced_pages_hardly_grow_the_table_of_postgresql_even_without_a_vacuum(
+    postgres: str,
+) -> None:
+    generator = random.Random(1)
+    size = "SELECT pg_total_relation_size('_mesh_store_journal')"
+
+    def pages(ids: Iterable[int]) -> list[JournalRow]:
+        return [page(id, generator.randbytes(generator.randrange(700, 1900))) for id in ids]
+
+    async def main() -> None:
+        async with aclosing(PostgresStore(postgres)) as store:
+            node = await without_autovacuum(store)
+            await node.apply(pages=pages(range(300)))
+            ((before,),) = await store.select(size)
+            for _ in range(1000):
+                await node.apply(pages=pages(generator.sample(range(300), 3)))
+            assert (await store.select(size))[0][0] < 1.6 * before
+
+    trio.run(main)
 
 
 @pytest.mark.slow
