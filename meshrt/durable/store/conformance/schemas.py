@@ -9,6 +9,7 @@ from meshrt.durable.store.conformance.rows import (
     entry,
     expire,
     message,
+    page,
     request,
     run_row,
     state,
@@ -47,7 +48,7 @@ async def _read(
                 node.store, rows, "Cart", pages[-1].end, set(names), set(parts)
             )
         )
-    return sorted(row for page in pages for row in page.rows)
+    return sorted(row for each in pages for row in each.rows)
 
 
 async def check_pages_of_states_have_the_rows_with_a_name_or_a_part(nodes: Nodes) -> None:
@@ -73,6 +74,7 @@ async def check_pages_have_the_selected_messages_requests_and_runs(nodes: Nodes)
         requests=[request(b"expired"), request(b"valid")],
         states=[state(b"k"), state(b"z")],
         journal=[entry(0), entry(0, key=b"z"), value, result],
+        pages=[page(1, key=b"large")],
         runs=[run_row(), run_row(b"z", "completed")],
     )
     await expire(node.store, b"expired")
@@ -86,5 +88,6 @@ async def check_pages_have_the_selected_messages_requests_and_runs(nodes: Nodes)
         expect([row.id for row in await _read(node, rows)], expected)
     found = [await _read(node, rows) for rows in row_pages.runs_except(["completed"])]
     expect(found, [[state(b"k")], [entry(0)]])
+    expect(await _read(node, row_pages.state_pages()), [page(1, key=b"large")])
     expect(await _read(node, row_pages.stream_rows()), [value])
     expect(await _read(node, row_pages.result_rows()), [result])
