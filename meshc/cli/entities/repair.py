@@ -19,7 +19,7 @@ from meshc.cli.entities.inspection import (
     not_found,
     require_type,
 )
-from meshc.cli.output.reports import Rejected, Report, counted, key_value, message_row
+from meshc.cli.output.reports import Rejected, Report, counted, entity_row, key_value, message_row
 from meshc.cli.output.terminal import Meter, changing, confirm, show
 from meshrt.durable.entities.admin import deletion, messages
 from meshrt.durable.entities.rules.settings import Settings
@@ -106,10 +106,7 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
     selection = await _select_entities(store, options)
     total = len(selection.checksums)
     preview: Report = {
-        "entities": [
-            {"key": key_value(entity.key), "state_type": entity.state_type, "bytes": entity.size}
-            for entity in selection.first
-        ],
+        "entities": list(map(entity_row, selection.first)),
         "more": total > options.limit,
         "selected": total,
         "timers_to_delete": selection.timers,

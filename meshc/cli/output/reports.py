@@ -4,8 +4,10 @@ from typing import Any, Final
 
 from meshc.cli.output.text import table
 from meshc.tools.values.term_text import term_text, value_text
+from meshrt.durable.entities.admin.states import stored_size
 from meshrt.durable.store.interface import Key, decode_key
 from meshrt.durable.store.queries.message_table import Pending
+from meshrt.durable.store.queries.state_table import Entity
 from meshrt.durable.workflows.admin.details import arguments_of
 from meshrt.durable.workflows.rules.record import TYPE_PREFIX, split_signal_name
 from meshrt.durable.workflows.rules.requests import CancelRun, SignalRun, StartRun, decode_change
@@ -40,6 +42,12 @@ def key_value(data: bytes) -> Key:
         return decode_key(data)
     except ValueError:
         return f"<invalid key {data.hex()}>"
+
+
+def entity_row(entity: Entity) -> Report:
+    """Return the columns of a stored entity."""
+    size = stored_size(entity)
+    return {"key": key_value(entity.key), "state_type": entity.state_type, "bytes": size}
 
 
 def address(message: Pending) -> Report:

@@ -20,6 +20,7 @@ import trio
 
 from meshrt.cluster.terms.stored import UnreadableState, encode_term
 from meshrt.durable.entities.admin import messages
+from meshrt.durable.entities.pages.terms import extent_of
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.placement import is_pinned
 from meshrt.durable.entities.rules.replies import Replies
@@ -54,7 +55,7 @@ class Selection:
     """The entities that matched `criteria` when they were read.
 
     Attributes:
-        checksums: The checksum of each entity's row, by key.
+        checksums: The checksum of each entity's row and pages, by key.
         first: The first few entities.
         timers: The number of their named timers, which a deletion removes.
         casts: The number of their other messages, which a deletion keeps.
@@ -78,7 +79,8 @@ async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progre
             store, criteria.type, start, PAGE, criteria.keys, criteria.prefix
         )
         entities = [entity for entity in page if criteria.state_type in ("", entity.state_type)]
-        selection.checksums.update((entity.key, entity.checksum) for entity in entities)
+        for entity in entities:
+            selection.checksums[entity.key] = await _checksum(store, criteria.type, entity)
         selection.first += entities[: limit - len(selection.first)]
         progress(len(selection.checksums))
         if len(page) < PAGE:
@@ -100,6 +102,13 @@ async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progre
     return selection
 
 
+async def _checksum(store: SqlStore, type: str, entity: state_table.Entity) -> int:
+    if extent_of(entity.head) is None:
+        return entity.checksum
+    # A change of a page can leave the row as it was.
+    return entity.checksum + await state_table.checksum_of_pages(store, type, entity.key)
+
+
 async def forget_ids(store: SqlStore, criteria: Filter, keys: Sequence[bytes]) -> None:
     """Remove the replies to requests with an `id:` for the deleted `keys`.
 
@@ -117,7 +126,7 @@ class Deletion:
     Args:
         settings: The settings of the program, whose lease decides when an owner is evicted.
         timeout: The seconds without progress after which the waiting entities are given up.
-        keeps_changed: Whether to keep an entity whose row has changed since the selection. An
+        keeps_changed: Whether to keep an entity whose state has changed since the selection. An
             entity that no longer matches the filter is always kept.
 
     Attributes:
@@ -217,9 +226,12 @@ class Deletion:
             return []
         selected = []
         for entity in await state_table.find_entities(self._store, self._type, keys):
-            has_changed = entity.checksum != self._selection.checksums[entity.key]
+            is_kept = self._keeps_changed and (
+                await _checksum(self._store, self._type, entity)
+                != self._selection.checksums[entity.key]
+            )
             is_match = self._selection.criteria.state_type in ("", entity.state_type)
-            if is_match and not (has_changed and self._keeps_changed):
+            if is_match and not is_kept:
                 selected.append(entity.key)
             else:
                 self.skip_reasons[entity.key] = _CHANGED

@@ -1,4 +1,4 @@
-"""The known entity types, and upgrades of their stored states."""
+"""The known entity types, and the sizes and upgrades of their stored states."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -6,11 +6,12 @@ from typing import Final
 import trio
 
 from meshrt.durable.entities.admin.messages import NO_ARGUMENTS
+from meshrt.durable.entities.pages.terms import extent_of
 from meshrt.durable.store.interface import StoreUnavailable
 from meshrt.durable.store.pace import POLL_INTERVAL
 from meshrt.durable.store.queries import header, message_table
 from meshrt.durable.store.queries.message_table import Pending
-from meshrt.durable.store.queries.state_table import has_rows, list_states
+from meshrt.durable.store.queries.state_table import Entity, has_rows, list_states
 from meshrt.durable.store.shards import shards_of
 from meshrt.durable.store.tables import SqlStore
 
@@ -22,6 +23,12 @@ async def is_known(store: SqlStore, type: str) -> bool:
     """Return whether a program has hosted `type`, or the store has a state or message of it."""
     was_hosted = not set(shards_of(type)).isdisjoint(await header.claim_names(store))
     return was_hosted or await has_rows(store, type)
+
+
+def stored_size(entity: Entity) -> int:
+    """Return the bytes of a state, including its pages."""
+    extent = extent_of(entity.head)
+    return entity.size + (extent.bytes if extent else 0)
 
 
 async def upgrade_states(

@@ -5,9 +5,10 @@ from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
 from meshrt.durable.store.bulk.contents import MESSAGES, PREVIOUS_MESSAGES, Table
+from meshrt.durable.store.interface import PAGES, Address, JournalRow, StateRow
 from meshrt.durable.store.schema import SCHEMA_VERSION
 from meshrt.durable.store.statements import Row
-from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.tables import JOURNAL_COLUMNS, STATE_COLUMNS, SqlStore
 
 _HIDDEN_ENTRIES: Final = """
 SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
@@ -57,6 +58,20 @@ class Transaction(ABC):
     def look_up(self, sql: str, *parameters: Any) -> list[Row]:
         """Return the rows of a query that needs an index. Its failure affects no other query."""
         return self.query(sql, *parameters)
+
+    def state_row(self, address: Address) -> StateRow | None:
+        """Return the row of an entity, if it has one."""
+        sql = f"SELECT {STATE_COLUMNS} FROM _mesh_store_states WHERE {self._is_at(address)}"
+        return next(iter(self.store.records(StateRow, self.look_up(sql, *address))), None)
+
+    def pages(self, address: Address, start: int, limit: int) -> list[JournalRow]:
+        """Return the first `limit` pages of an entity from the id `start` on."""
+        sql = f"""SELECT {JOURNAL_COLUMNS} FROM _mesh_store_journal WHERE {self._is_at(address)}
+            AND stream = $3 AND position >= {start:d} ORDER BY position LIMIT {limit:d}"""
+        return self.store.records(JournalRow, self.look_up(sql, *address, PAGES))
+
+    def _is_at(self, address: Address) -> str:
+        return f"{self.store.in_buckets(address[1])} AND type = $1 AND key = $2"
 
     @abstractmethod
     def count(self, table: Table) -> int:

@@ -1,11 +1,13 @@
 """Checks of the pages of large states."""
 
 from collections.abc import Iterable
+from functools import partial
 
 from meshrt.durable.store.conformance.checking import expect, expect_failure
 from meshrt.durable.store.conformance.nodes import Node, Nodes
 from meshrt.durable.store.conformance.rows import entry, page, state
 from meshrt.durable.store.interface import PAGES, READ_BYTES, JournalRange, JournalRow
+from meshrt.durable.store.queries import state_table
 
 
 def _ids(ids: Iterable[int], key: bytes = b"k") -> list[tuple[str, bytes, str, int]]:
@@ -71,6 +73,17 @@ async def check_cleared_entity_keeps_only_the_pages_of_the_same_commit(nodes: No
     expect(await _stored(node), new)
     await node.apply(cleared=cleared, states=[state(b"k", None)])
     expect((await _stored(node), await _stored(node, b"z")), ([], [page(1, key=b"z")]))
+
+
+async def check_checksum_of_pages_shows_a_change(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    checksum = partial(state_table.checksum_of_pages, node.store, "Cart", b"k")
+    await node.apply(pages=[page(1), page(2)])
+    before = await checksum()
+    await node.apply(pages=[page(1, key=b"z")], journal=[entry(0)])
+    expect(await checksum(), before)
+    await node.apply(pages=[page(2)._replace(checksum=7)])
+    expect(await checksum() == before, False)
 
 
 async def check_sparse_pages_are_read_in_limited_batches(nodes: Nodes) -> None:

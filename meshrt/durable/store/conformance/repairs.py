@@ -35,15 +35,18 @@ async def check_states_are_listed_and_counted_without_tombstones(nodes: Nodes) -
     rows = [
         state(b""),
         state(b"aa", b"\0\xff"),
-        state(b"ab")._replace(state_type="Old"),
+        state(b"ab", bytes(30))._replace(state_type="Old"),
         state(b"b"),
     ]
     rows += [tombstone(b"ac"), tombstone(b"a")._replace(type="Gone")]
     await node.apply(states=rows, messages=[message(b"")._replace(type="Cast")])
     expect(await state_table.count_states(store), [("Cart", "Int", 3), ("Cart", "Old", 1)])
     first = await state_table.list_states(store, "Cart", None, 2)
-    expect(first, [(b"", "Int", 5, 0), (b"aa", "Int", 2, 0)])
-    expect(await state_table.list_states(store, "Cart", b"", 9, "Old"), [(b"ab", "Old", 5, 0)])
+    expect(first, [(b"", "Int", 5, 0, b"state"), (b"aa", "Int", 2, 0, b"\0\xff")])
+    expect(
+        await state_table.list_states(store, "Cart", b"", 9, "Old"),
+        [(b"ab", "Old", 30, 0, bytes(24))],
+    )
     for start, keys, prefix, expected in [
         (b"ab", [], b"", [b"ab", b"b"]),
         (b"a", [], b"a", [b"aa", b"ab"]),
@@ -52,7 +55,7 @@ async def check_states_are_listed_and_counted_without_tombstones(nodes: Nodes) -
         entities = await state_table.list_entities(store, "Cart", start, 9, keys, prefix)
         expect([entity.key for entity in entities], expected)
     expect(await state_table.keys_between(store, "Cart", b"", b"b", 9), [b"aa", b"ab"])
-    expect(await state_table.find_entities(store, "Cart", [b"aa", b"ac"]), [(b"aa", "Int", 2, 0)])
+    expect(await state_table.find_entities(store, "Cart", [b"aa", b"ac"]), first[1:])
     expect(await state_table.entity_types(store), {"Cart", "Gone"})
     types = "Cart", "Gone", "Cast", "Missing"
     expect(

@@ -3,12 +3,13 @@
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from meshrt.durable.store.interface import PAGES
 from meshrt.durable.store.statements import Parameters
 from meshrt.durable.store.tables import SqlStore
 
 _ENTITIES: Final = """
-SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
-WHERE type = $1 AND state IS NOT NULL"""
+SELECT key, state_type, length(state) AS size, checksum, {head} AS head
+FROM _mesh_store_states WHERE type = $1 AND state IS NOT NULL"""
 
 # The limit bounds the time if there are many tombstones.
 _HAS_STATE: Final = """
@@ -26,12 +27,23 @@ class StateCount(NamedTuple):
 
 
 class Entity(NamedTuple):
-    """A stored entity with the `size` of its state in bytes. `checksum` shows a change of it."""
+    """The row of a stored entity.
+
+    Attributes:
+        size: The bytes of its state, without the pages.
+        checksum: A number that shows a change of the row.
+        head: The first 24 bytes of the state, which record the pages of a large one.
+    """
 
     key: bytes
     state_type: str
     size: int
     checksum: int
+    head: bytes
+
+
+def _entities(store: SqlStore) -> str:
+    return _ENTITIES.format(head=store.HEAD.format(data="state", length=24))
 
 
 async def count_states(store: SqlStore) -> list[StateCount]:
@@ -46,7 +58,9 @@ async def list_states(
     store: SqlStore, type: str, after: bytes | None, limit: int, state_type: str = ""
 ) -> list[Entity]:
     """Return the first `limit` entities with a key above `after`, optionally of one state type."""
-    sql = f"{_ENTITIES} AND key {'>=' if after is None else '>'} $2 AND $3 IN ('', state_type)"
+    sql = (
+        f"{_entities(store)} AND key {'>=' if after is None else '>'} $2 AND $3 IN ('', state_type)"
+    )
     sql = store.first_rows(sql, "key", "$4")
     return await store.select_records(Entity, sql, type, after or b"", state_type, limit)
 
@@ -59,7 +73,7 @@ async def list_entities(
     Unless they are empty, `keys` and the start of a string key, `prefix`, restrict the result.
     """
     parameters = Parameters([type])
-    sql = f"{_ENTITIES} AND key >= {parameters.add(start)}"
+    sql = f"{_entities(store)} AND key >= {parameters.add(start)}"
     if keys:
         sql += f" AND key IN ({parameters.add(*keys)})"
     if prefix:
@@ -72,15 +86,22 @@ async def keys_between(
     store: SqlStore, type: str, after: bytes, before: bytes, limit: int
 ) -> list[bytes]:
     """Return the first `limit` keys of the entities between two keys, in order."""
-    sql = store.first_rows(f"{_ENTITIES} AND key > $2 AND key < $3", "key", limit)
+    sql = store.first_rows(f"{_entities(store)} AND key > $2 AND key < $3", "key", limit)
     return sorted(row.key for row in await store.select_records(Entity, sql, type, after, before))
 
 
 async def find_entities(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[Entity]:
     """Return those of one to a few hundred entities that have a state."""
     parameters = Parameters([type])
-    sql = f"{_ENTITIES} AND {store.in_buckets(*keys)} AND key IN ({parameters.add(*keys)})"
+    sql = f"{_entities(store)} AND {store.in_buckets(*keys)} AND key IN ({parameters.add(*keys)})"
     return await store.select_records(Entity, sql, *parameters)
+
+
+async def checksum_of_pages(store: SqlStore, type: str, key: bytes) -> int:
+    """Return a number that shows a change of an entity's pages. The database reads all of them."""
+    sql = f"""SELECT CAST(coalesce(sum(checksum), 0) AS bigint) FROM _mesh_store_journal
+        WHERE {store.in_buckets(key)} AND type = $1 AND key = $2 AND stream = $3"""
+    return int((await store.select(sql, type, key, PAGES))[0][0])
 
 
 async def entity_types(store: SqlStore) -> set[str]:

@@ -15,18 +15,20 @@ import trio
 
 from meshrt.durable.entities.admin import deletion, messages
 from meshrt.durable.entities.admin.views import NOT_HOSTED
+from meshrt.durable.entities.pages.terms import Extent, root_row
 from meshrt.durable.entities.rules.membership import Membership
 from meshrt.durable.entities.rules.placement import pin_of
 from meshrt.durable.entities.rules.protocol import Request
 from meshrt.durable.entities.rules.quarantine import MAX_CRASHES
 from meshrt.durable.entities.rules.replies import Replies
 from meshrt.durable.entities.rules.settings import Settings
-from meshrt.durable.store.checksums import is_intact, with_checksum
+from meshrt.durable.store.checksums import is_intact, journal_row, with_checksum
 from meshrt.durable.store.conformance.rows import CENTS, published_view
 from meshrt.durable.store.interface import (
     DELETE,
     HELD,
     NEVER,
+    PAGES,
     Commit,
     JournalRow,
     Member,
@@ -349,6 +351,19 @@ def test_delete_keeps_entities_that_appear_or_change_during_the_question(program
     status, text = program.run("delete Main.Cart --all")
     assert status == 1 and "deleted: 2\nkept: 1\n" in text and "it has changed" in text
     assert program.keys() == ["a1", "a3"]
+
+
+def test_delete_keeps_an_entity_of_which_only_a_page_changes(program: Program) -> None:
+    def page(data: bytes) -> JournalRow:
+        return journal_row((CART, encode_key("a1")), PAGES, 1, data)
+
+    program.write(states=[state("a1", root_row(Extent(1, 3), b"\x01"))], pages=[page(b"old")])
+    program.answer("yes\n", pages=[page(b"new")])
+    assert "deleted: 2\nkept: 1\n" in program.run("delete Main.Cart --all")[1]
+    assert program.keys() == ["a1"]
+    program.answer("yes\n")
+    assert "deleted: 1\n" in program.run("delete Main.Cart --all")[1]
+    assert program.rows(f"SELECT 1 FROM _mesh_store_journal WHERE stream = '{PAGES}'") == []
 
 
 def test_delete_keeps_an_entity_that_was_upgraded_in_the_meantime(program: Program) -> None:
