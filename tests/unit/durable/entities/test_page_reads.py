@@ -297,3 +297,19 @@ def test_move_does_not_wait_for_the_decoding_of_a_large_state(cluster):
     cluster.start("n2")
     node.begin_leaving()
     assert cluster.outcome(call) == (OK, (1,))
+
+
+@pytest.mark.parametrize("mebibytes", [0.25, 4])
+def test_only_a_large_commit_may_stall_the_heartbeat_for_longer_than_the_lease(cluster, mebibytes):
+    node = cluster.start("n1")
+    other = cluster.start("n2")
+    cluster.until(lambda: len(node.host.held) == len(other.host.held) > 0)
+    members = cluster.members()
+    target = next(("Pile", key) for key in "abcdefgh" if shard(("Pile", key)) in node.host.held)
+    writing = []
+    node.store.reject("commit", lambda commit: commit.pages and writing.append(commit))
+    node.call(target, "fill", round(mebibytes * ITEMS_PER_MIB), 1)
+    cluster.until(lambda: writing)
+    node.is_paused = True
+    cluster.run(2 * cluster.settings.lease)
+    assert (cluster.members() == members) == (mebibytes == 4)
