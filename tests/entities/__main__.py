@@ -14,6 +14,7 @@ from functools import partial
 from tests.cluster.acceptance import beside_limit, run_command, running, say
 from tests.entities import (
     faults,
+    large_state,
     message_faults,
     rolling_update,
     scenarios,
@@ -21,6 +22,7 @@ from tests.entities import (
     view_upgrade,
 )
 from tests.entities.cluster import Cluster
+from tests.entities.large_state import Archive
 from tests.entities.view_upgrade import Warehouse
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
@@ -125,13 +127,15 @@ _SCENARIOS: dict[str, Callable[[Cluster, float], str]] = {
 
 
 def _run(store: str, names: list[str], scale: float) -> None:
-    if shared := [name for name in names if name not in ("failover", "views", *_ROLLING)]:
+    if shared := [name for name in names if name not in ("failover", "views", "large", *_ROLLING)]:
         _run_in_one_cluster(store, shared, scale)
     # A failover uses up its replica, so each has a cluster of its own.
     for _ in range(names.count("failover")):
         _run_in_one_cluster(store, ["failover"], scale)
     for _ in range(names.count("views")):
         say(f"  {'views':20}{_views(store, scale)}")
+    for _ in range(names.count("large")):
+        _large(store, scale)
     for name in names:
         if name in _ROLLING:
             say(f"  {name:20}{_rolling(store, scale, *_ROLLING[name])}")
@@ -159,6 +163,25 @@ def _views(store: str, scale: float) -> str:
     )
 
 
+def _large(store: str, scale: float) -> None:
+    items = round(large_state.ITEMS * scale)
+    server = partial(temporary_server, fsync="on", synchronous_commit="on", full_page_writes="on")
+    with running(Archive, store, server, ITEMS=str(items)) as cluster:
+        cluster.create()
+        pages, size = cluster.pages()
+        say(f"  {'large':20}{items:,} items, {size / 1e6:.1f} MB in {pages:,} pages")
+        for name, fault in large_state.FAULTS.items():
+            say(f"    {name:18}{large_state.check(cluster, fault)}")
+        seconds, pause = large_state.activate(cluster)
+        say(
+            f"    {'activation':18}{seconds / items * 1e6:.1f} µs of CPU time for each item; "
+            f"longest pause {beside_limit(pause, 0.2)}"
+        )
+        edits = round(100_000 * scale)
+        sizes = ", ".join(f"{size / 1e6:.0f}" for size in large_state.churn(cluster, edits))
+        say(f"    {'churn':18}{edits:,} edits; MB of the table after each tenth: {sizes}")
+
+
 def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
     server = replicated_pair if "failover" in names else temporary_server
     active = str(max(100, round(10_000 * scale)))
@@ -178,7 +201,7 @@ def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    names = [*_SCENARIOS, "views", *_ROLLING]
+    names = [*_SCENARIOS, "views", "large", *_ROLLING]
     return run_command(
         "entities", names, _NEED_POSTGRES, _run, arguments, not_on_cockroach=_NOT_ON_COCKROACH
     )

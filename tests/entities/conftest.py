@@ -7,6 +7,7 @@ import pytest
 
 from tests.cluster.store_cluster import Store, StoreCluster
 from tests.entities.cluster import Cluster
+from tests.entities.large_state import Archive
 from tests.entities.view_upgrade import Warehouse
 from tests.support.conda_forge import Missing
 from tests.support.postgres.replication import replicated_pair
@@ -92,3 +93,12 @@ def warehouse(
     store = "sqlite" if request.param == "sqlite" else "replicated"
     with ExitStack() as resources:
         yield _start(Warehouse, resources, tmp_path_factory, store, CLIENT_PAUSE_MS="40")
+
+
+@pytest.fixture(params=_STORES)
+def archive(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Archive]:
+    """Provide an archive of 2 MB on each store, without nodes."""
+    with ExitStack() as resources:
+        yield _start(Archive, resources, tmp_path_factory, request.param, ITEMS="20000")

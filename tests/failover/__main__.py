@@ -25,8 +25,9 @@ from tests.support.isolation import UNTESTED, Untested, isolate
 # The seconds for which a call may wait while a plain client can commit.
 _DELAY_LIMIT: Final = 3
 
+_LARGE: Final = "large"
 _CONTROL: Final = "asynchronous"
-_SCENARIOS: Final = [*FAULTS, _CONTROL]
+_SCENARIOS: Final = [*FAULTS, _LARGE, _CONTROL]
 
 
 def _run_faults(programs: Programs, names: list[str]) -> None:
@@ -41,6 +42,14 @@ def _run_faults(programs: Programs, names: list[str]) -> None:
                 f"{report.held_steps} steps outlasted the outage"
             )
     say("  no call failed, nothing was lost, and no step was repeated")
+
+
+def _run_large_state(programs: Programs) -> None:
+    say("starting them with an entity of 60 MB ...")
+    with Patroni.running(programs) as patroni:
+        for name, report in scenarios.check_large_state(patroni):
+            say(f"  {_LARGE:16}{name}: {report}")
+    say("  no edit failed, was lost or ran twice, and no node was evicted")
 
 
 def _run_control(programs: Programs) -> None:
@@ -73,8 +82,10 @@ def main(arguments: list[str]) -> int:
         programs = Programs.install()
         isolate()
         say(programs.versions())
-        if faults := [name for name in names if name != _CONTROL]:
+        if faults := [name for name in names if name in FAULTS]:
             _run_faults(programs, faults)
+        if _LARGE in names:
+            _run_large_state(programs)
         if _CONTROL in names:
             _run_control(programs)
     except (Missing, Untested) as reason:

@@ -10,8 +10,9 @@ from typing import Final, Literal, NamedTuple
 from meshrt.durable.entities.definition import CALL_TIMEOUT
 from tests.cluster.acceptance import running
 from tests.cluster.store_cluster import Application, Node, wait_until
-from tests.entities import faults
+from tests.entities import faults, large_state
 from tests.entities.cluster import Cluster
+from tests.entities.large_state import Archive
 from tests.failover import verdict
 from tests.failover.patroni import PATIENCE, Machine, Patroni, url_of
 from tests.workflows.provider import Provider
@@ -219,6 +220,46 @@ def check(bank: Bank, fault: Fault) -> Report:
         runs=len(results),
         held_steps=held_steps,
     )
+
+
+class ReplicatedArchive(Archive):
+    """The nodes with one large entity, whose store is on `patroni`."""
+
+    patroni: Patroni
+
+    def start(self, **environment: str) -> Node:
+        return super().start(MESH_STORE=url_of(*self.patroni.machines), **environment)
+
+
+def check_large_state(patroni: Patroni) -> Iterator[tuple[str, large_state.Report]]:
+    """Edit a state of 60 MB during failovers, and yield the name and the report of each."""
+
+    def fail_over_in_rewrite(cluster: Archive) -> None:
+        primary = patroni.roles().primary
+        rewritten = cluster.owner.send("rewrite", "interrupted", timeout=PATIENCE)
+        is_writing = """SELECT 1 FROM pg_stat_activity WHERE backend_xid IS NOT NULL
+            AND state = 'active' AND query_start < clock_timestamp() - interval '0.2 s'"""
+        wait_until(lambda: cluster.rows(is_writing), "the pages are being written", PATIENCE)
+        _switch_over(primary)
+        assert rewritten() == "2"
+        cluster.url = url_of(patroni.roles().primary)
+
+    def fail_over_and_move(cluster: Archive) -> Node:
+        repair = _crash_ahead_of_replicas(patroni.roles().primary)
+        patroni.wait_for_commits()
+        cluster.wait_for_edits()
+        repair()
+        cluster.url = url_of(patroni.roles().primary)
+        # Only a new owner shows what the next primary has stored.
+        return large_state.kill_owner(cluster)
+
+    store = nullcontext(url_of(patroni.roles().primary))
+    items = str(large_state.ITEMS)
+    with running(ReplicatedArchive, "postgres", lambda: store, ITEMS=items) as cluster:
+        cluster.patroni = patroni
+        cluster.create()
+        yield "switchover in a rewrite", large_state.check(cluster, fail_over_in_rewrite)
+        yield "crash, then a kill", large_state.check(cluster, fail_over_and_move)
 
 
 def lose_commits(bank: Bank) -> list[str]:
