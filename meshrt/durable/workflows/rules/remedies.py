@@ -38,7 +38,7 @@ def remedies(address: Address, record: Record) -> list[Remedy]:
         return [Remedy("See why the child has not finished", _command("show", child))]
     if not (record.is_failed or record.state == CANCELLED):
         return []
-    choices = [Remedy("The run is over and cannot be resumed. To try again, start a new run")]
+    choices = [Remedy("The run cannot be resumed. To try again, start one with a new id")]
     if record.cancellation == FORCED and (record.has_compensations or record.is_committed):
         choices.append(Remedy("It was cancelled by force, so undo its remaining effects yourself"))
     if parent := record.start.parent:

@@ -27,7 +27,7 @@ from tests.unit.durable.workflows.program import (
 )
 
 DECLINED = 'the workflow returned Err("declined")'
-OVER = "The run is over and cannot be resumed. To try again, start a new run"
+OVER = "The run cannot be resumed. To try again, start one with a new id"
 ACTIONS = {
     "list": inspection.list_runs,
     "show": inspection.show,
