@@ -12,21 +12,23 @@ finds its part in `new`. Changes consist of tuples and Mesh values, and can be s
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
-from itertools import compress
-from math import copysign
+from itertools import batched, compress
 from operator import is_not
 from typing import Any, Final, Literal
 
-from meshrt.values.adt import Struct
+from meshrt.values.adt import Struct, Variant
 from meshrt.values.builtin import Some
 from meshrt.values.collections.list import EMPTY_LIST, List
-from meshrt.values.collections.map import Map
-from meshrt.values.collections.range import Range
+from meshrt.values.collections.list_overlay import differing_slots
+from meshrt.values.collections.persistent_dict import PersistentDict
+from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.undo_log import ABSENT
-from meshrt.values.containers import container_of
-from meshrt.values.decimal import Decimal
-from meshrt.values.sql_strings import Blob, Typed
-from meshrt.values.structural import OWN_EQUALITY
+from meshrt.values.sameness import (
+    has_same_unknown_fields,
+    is_reliable_key,
+    is_same,
+    reliable_updates,
+)
 
 __mesh_preemptible__ = True
 
@@ -40,13 +42,14 @@ class Kind(IntEnum):
     """`(EDIT, step, changes)` changes one part.
 
     The step is the wire name of a field, a key, an index, or None for the content of a `Some`.
+    Consecutive changes can have the same step.
     """
     INSERT = 2
-    """`(INSERT, key, value)` adds an entry at the end of a map."""
+    """`(INSERT, key, value)` adds an entry at the end of a map, or of a set with None."""
     DELETE = 3
-    """`(DELETE, key)` removes an entry of a map."""
+    """`(DELETE, key)` removes an entry of a map or a set."""
     SPLICE = 4
-    """`(SPLICE, index, count, items)` replaces `count` items of a list with the `List` `items`."""
+    """`(SPLICE, index, count, items)` replaces `count` items of a list or a queue with a `List`."""
 
 
 type Change = (
@@ -59,13 +62,14 @@ type Change = (
 
 # A part at this depth is replaced whole, which bounds the recursion and the nesting of the changes.
 _MAX_DEPTH: Final = 32
-# A collection with more changes is replaced whole, because a term cannot have a longer tuple.
+# The most changes in one `EDIT`, because a term cannot have a longer tuple.
 _MAX_CHANGES: Final = 2048
+# Changed slots of a list that are closer than this are compared together, which finds shifts.
+_NEAR: Final = 32
 # The number of items that one call into C compares. The process can be preempted between calls.
 _MAX_STRIDE: Final = 4096
 
-_EXACT: Final = frozenset({int, str, bool, bytes})
-_DIVISIBLE: Final = (Struct, Map, List, Some)
+_DIVISIBLE: Final = (Struct, Variant, tuple, PersistentDict, List, Queue)
 
 
 class InapplicableChange(Exception):
@@ -73,62 +77,6 @@ class InapplicableChange(Exception):
 
 
 # ---------------------------------------------------------------- comparing
-
-
-def is_same(old: Any, new: Any) -> bool:
-    """Return whether no program can tell two storable values apart.
-
-    Unlike `==`, this ignores an `impl Eq`, equates NaN with itself, and distinguishes the two
-    zeros, the scales of a Decimal, and the orders of a map or a set.
-    """
-    pending = [(old, new)]
-    while pending:
-        old, new = pending.pop()
-        if old is new:
-            continue
-        cls = type(old)
-        if cls is not type(new):
-            return False
-        container = None if cls in _EXACT else container_of(cls)
-        if container is None:
-            if not _is_same_leaf(old, new):
-                return False
-            continue
-        if cls is not old.__class__ and not _has_same_unknown_fields(old, new):
-            return False
-        if container.item_size and len(old) != len(new):
-            return False
-        # Two versions of a map share a dict, so they must not be read alternately.
-        before, after = list(container.parts(old)), list(container.parts(new))
-        if len(before) != len(after):
-            return False
-        for pair in zip(before, after, strict=True):
-            if pair[0] is not pair[1]:
-                if type(pair[0]) in _EXACT and pair[0] != pair[1]:
-                    return False
-                pending.append(pair)
-    return True
-
-
-def _is_same_leaf(old: Any, new: Any) -> bool:
-    """Compare two values of one class that is not a container."""
-    if isinstance(old, float):
-        if old != old:
-            return bool(new != new)
-        return bool(old == new) and copysign(1, old) == copysign(1, new)
-    if isinstance(old, Decimal):
-        return bool(old.text() == new.text())
-    if isinstance(old, Range):
-        return bool(old.mesh_parts() == new.mesh_parts())
-    if isinstance(old, Blob) and old.data != new.data:
-        return False
-    if isinstance(old, Typed) and old.type_name != new.type_name:
-        return False
-    return bool(old == new)
-
-
-def _has_same_unknown_fields(old: Struct, new: Struct) -> bool:
-    return getattr(old.mesh_constructor, "data", b"") == getattr(new.mesh_constructor, "data", b"")
 
 
 def _unshared(old: list[Any], start: int, new: list[Any], new_start: int) -> Iterator[int]:
@@ -161,10 +109,10 @@ def _common_length(old: list[Any], start: int, new: list[Any], new_start: int) -
 def diff(old: Any, new: Any) -> list[Change]:
     """Return the changes that turn `old` into `new`, a storable value of the same type.
 
-    The result is empty exactly if `is_same(old, new)`, and has at most 2,048 changes. Structs,
-    maps, lists and options are compared part by part, and other values are replaced whole. Shared
-    parts are not visited. A map that derives from `old` by `put` and `delete` takes time in
-    proportion to those updates, and any other changed collection to its length.
+    The result is empty exactly if `is_same(old, new)`. Containers are compared part by part, and
+    shared parts are not visited. A collection takes time in proportion to its updates if it is a
+    version of the old one: it shares the buffer of a list, or the dict of a map or a set. Any other
+    changed collection takes time in proportion to its length.
     """
     return _diff(old, new, 0)
 
@@ -177,49 +125,70 @@ def _diff(old: Any, new: Any, depth: int) -> list[Change]:
         changes = None
     elif depth == _MAX_DEPTH or not isinstance(new, _DIVISIBLE):
         changes = [] if is_same(old, new) else None
-    elif isinstance(new, Some):
-        changes = _edit(None, old._0, new._0, depth)
-    elif isinstance(new, Struct):
-        changes = _diff_struct(old, new, depth)
-    else:
+    elif isinstance(new, Queue):
+        return [
+            (Kind.REPLACE, new) if change[0] is Kind.REPLACE else change
+            for change in _diff(old.items, new.items, depth)
+        ]
+    elif isinstance(new, List | PersistentDict):
         changes = (
-            _diff_map(old, new, depth) if isinstance(new, Map) else _diff_list(old, new, depth)
+            _diff_list(old, new, depth) if isinstance(new, List) else _diff_map(old, new, depth)
         )
-        if changes and _is_wasteful(changes, len(new)):
+        removals = sum(change[0] in (Kind.DELETE, Kind.SPLICE) for change in changes or ())
+        # A window of equal items can move without a change, and so can the last key of a map.
+        if removals and is_same(old, new):
+            return []
+        if changes and _is_wasteful(len(changes), removals, len(new)):
             changes = None
+    else:
+        changes = _diff_fields(old, new, depth)
     return [(Kind.REPLACE, new)] if changes is None else changes
 
 
 def _edit(step: Any, old: Any, new: Any, depth: int) -> list[Change]:
-    changes = _diff(old, new, depth + 1)
-    return [(Kind.EDIT, step, tuple(changes))] if changes else []
+    if old is new:
+        return []
+    batches = batched(_diff(old, new, depth + 1), _MAX_CHANGES, strict=False)
+    return [(Kind.EDIT, step, changes) for changes in batches]
 
 
-def _is_wasteful(changes: list[Change], size: int) -> bool:
-    """Return whether to send a collection of `size` items in place of its changes."""
-    removals = sum(change[0] in (Kind.DELETE, Kind.SPLICE) for change in changes)
-    return not size or len(changes) > _MAX_CHANGES or removals > 8 + size // 4
+def _is_wasteful(count: int, removals: int, size: int) -> bool:
+    """Return whether to send a collection of `size` items in place of `count` changes."""
+    return not size or count > _most_changes(size) or removals > 8 + size // 4
 
 
-def _diff_struct(old: Struct, new: Struct, depth: int) -> list[Change] | None:
-    if not _has_same_unknown_fields(old, new):
+def _most_changes(size: int) -> int:
+    return max(_MAX_CHANGES, size // 4)
+
+
+def _fields(value: Any) -> tuple[Sequence[Any], Sequence[Any]]:
+    """Return the steps and the parts of a struct, a variant or a tuple."""
+    parts = value if isinstance(value, tuple) else value.__class__.mesh_parts(value)
+    if isinstance(value, Struct):
+        return value.mesh_keys, parts
+    return (None,) if isinstance(value, Some) else range(len(parts)), parts
+
+
+def _diff_fields(old: Any, new: Any, depth: int) -> list[Change] | None:
+    (steps, before), (_, after) = _fields(old), _fields(new)
+    if len(before) != len(after):
         return None
-    cls = new.__class__
-    fields = zip(cls.mesh_keys, cls.mesh_parts(old), cls.mesh_parts(new), strict=True)
-    return [change for key, before, after in fields for change in _edit(key, before, after, depth)]
+    if isinstance(new, Struct) and not has_same_unknown_fields(old, new):
+        return None
+    fields = zip(steps, before, after, strict=True)
+    return [change for step, one, other in fields for change in _edit(step, one, other, depth)]
 
 
-def _diff_map(old: Map, new: Map, depth: int) -> list[Change] | None:
-    changes = _diff_versions(old, new, depth)
-    if changes is not None:
-        return changes
+def _diff_map(old: PersistentDict, new: PersistentDict, depth: int) -> list[Change] | None:
+    if (updates := reliable_updates(old, new)) is not None:
+        return _diff_versions(new, *updates, depth)
     old_keys, old_values = old.keys(), old.values()
     new_keys, new_values = new.keys(), new.values()
     # An insertion goes to the end, so only a prefix of the new keys can keep its entries.
-    changes = []
+    changes: list[Change] = []
     at = kept = 0
     while at < len(old_keys):
-        if len(changes) > _MAX_CHANGES:
+        if len(changes) > _most_changes(len(new_keys)):
             return None
         if length := _common_length(old_keys, at, new_keys, kept):
             before, after = old_values[at : at + length], new_values[kept : kept + length]
@@ -233,15 +202,13 @@ def _diff_map(old: Map, new: Map, depth: int) -> list[Change] | None:
         return None
     for key, value in zip(new_keys[kept:], new_values[kept:], strict=True):
         changes.append((Kind.INSERT, key, value))
-    return changes if all(_is_reliable_key(change[1]) for change in changes) else None
+    return changes if all(is_reliable_key(change[1]) for change in changes) else None
 
 
-def _diff_versions(old: Map, new: Map, depth: int) -> list[Change] | None:
-    """Compare maps by the updates between them. Return None if those do not tell the changes."""
-    updates = new.updates_since(old)
-    if updates is None or not new or not new.is_plain():
-        return None
-    earlier, last = updates
+def _diff_versions(
+    new: PersistentDict, earlier: dict[Any, Any], last: list[Any], depth: int
+) -> list[Change]:
+    """Return the changes for the result of `updates_since`."""
     placed = set(last)
     changes: list[Change] = []
     for key, before in earlier.items():
@@ -250,41 +217,57 @@ def _diff_versions(old: Map, new: Map, depth: int) -> list[Change] | None:
         if key in placed or key not in new:
             changes.append((Kind.DELETE, key))
         else:
-            changes += _edit(key, before, new[key], depth)
-    return changes + [(Kind.INSERT, key, new[key]) for key in last]
+            changes += _edit(key, before, new.get(key), depth)
+    return changes + [(Kind.INSERT, key, new.get(key)) for key in last]
 
 
-def _is_reliable_key(key: Any) -> bool:
-    """Return whether a copy of `key` is certain to find its entry, which NaN does not."""
-    parts = [key]
-    for part in parts:
-        cls = part.__class__
-        if cls in OWN_EQUALITY or (cls is float and part != part):
-            return False
-        if container := container_of(cls):
-            parts += container.parts(part)
-    return True
+def _diff_list(old: List, new: List, depth: int) -> list[Change] | None:
+    changes: list[Change] = []
+    limit = _most_changes(len(new))
+    for index, before, after in _unshared_ranges(old, new):
+        found = _diff_items(before, after, index, limit - len(changes), depth)
+        if found is None:
+            return None
+        changes += found
+    return changes
 
 
-def _diff_list(old_list: List, new_list: List, depth: int) -> list[Change] | None:
-    old, new = old_list.to_python(), new_list.to_python()
+def _unshared_ranges(old: List, new: List) -> Iterator[tuple[int, list[Any], list[Any]]]:
+    """Yield each range that may differ: its index in `new`, and its items in both lists."""
+    low, high = max(old.start, new.start), min(old.stop, new.stop)
+    slots = differing_slots(old.items, new.items, low, high) if low < high else None
+    old_start, start = old.start, new.start
+    if slots is not None:
+        stop = low
+        for slot in (*slots, high):
+            if slot - stop > _NEAR:
+                yield start - new.start, old.items[old_start:stop], new.items[start:stop]
+                old_start = start = slot
+            stop = slot + 1
+    yield start - new.start, old.items[old_start : old.stop], new.items[start : new.stop]
+
+
+def _diff_items(
+    old: list[Any], new: list[Any], index: int, limit: int, depth: int
+) -> list[Change] | None:
+    """Return the changes of a range that starts at `index`, or None if they exceed `limit`."""
     at = new_at = _common_length(old, 0, new, 0)
     if suffix := _common_length(old[at:][::-1], 0, new[at:][::-1], 0):
         del old[-suffix:], new[-suffix:]
     changes: list[Change] = []
     while at < len(old) or new_at < len(new):
-        if len(changes) > _MAX_CHANGES:
+        if len(changes) > limit:
             return None
         common, removed, added = _next_match(old, at, new, new_at)
         # An item that takes the place of another one is probably an update of it.
         edited = min(removed, added)
-        if edited > _MAX_CHANGES or (edited and not isinstance(new[new_at], _DIVISIBLE)):
+        if edited > limit or (edited and not isinstance(new[new_at], _DIVISIBLE)):
             edited = 0
         for offset in range(edited):
-            changes += _edit(new_at + offset, old[at + offset], new[new_at + offset], depth)
+            changes += _edit(index + new_at + offset, old[at + offset], new[new_at + offset], depth)
         if removed > edited or added > edited:
             items = List.adopt(new[new_at + edited : new_at + added])
-            changes.append((Kind.SPLICE, new_at + edited, removed - edited, items))
+            changes.append((Kind.SPLICE, index + new_at + edited, removed - edited, items))
         at, new_at = at + removed + common, new_at + added + common
     return changes
 
@@ -315,43 +298,45 @@ def _next_match(old: list[Any], at: int, new: list[Any], new_at: int) -> tuple[i
 def apply(value: Any, changes: Sequence[Change]) -> Any:
     """Return `value` with the result of `diff` applied. Unchanged parts are shared.
 
-    This takes time in proportion to the changes, except that a splice in the middle of a list
-    copies the list. Raises `InapplicableChange`.
+    This takes time in proportion to the changes, except that an insertion or a removal within a
+    list copies the list. Raises `InapplicableChange`.
     """
     match changes:
         case []:
             return value
         case [(Kind.REPLACE, new)]:
             return new
-        case [(Kind.EDIT, None, inner)] if isinstance(value, Some):
-            return Some(apply(value._0, inner))
-        case [*_] if isinstance(value, Struct):
-            return _apply_to_struct(value, changes)
-        case [*_] if isinstance(value, Map):
+        case [*_] if isinstance(value, PersistentDict):
             return _apply_to_map(value, changes)
         case [*_] if isinstance(value, List):
             return _apply_to_list(value, changes)
+        case [*_] if isinstance(value, Queue):
+            return Queue(_apply_to_list(value.items, changes))
+        case [*_] if isinstance(value, _DIVISIBLE):
+            return _apply_to_fields(value, changes)
     raise InapplicableChange(f"a change does not fit a value of type {type(value).__name__}")
 
 
-def _apply_to_struct(value: Struct, changes: Sequence[Change]) -> Any:
-    cls = value.__class__
-    parts = list(cls.mesh_parts(value))
+def _apply_to_fields(value: Any, changes: Sequence[Change]) -> Any:
+    steps, (*parts,) = _fields(value)
     for change in changes:
         match change:
-            case (Kind.EDIT, key, inner) if key in cls.mesh_keys:
-                at = cls.mesh_keys.index(key)
+            case (Kind.EDIT, step, inner) if step in steps:
+                at = steps.index(step)
                 parts[at] = apply(parts[at], inner)
             case _:
-                raise InapplicableChange(f"a change fits no field of {cls.mesh_type} in this build")
-    return value.mesh_constructor(*parts)
+                name = value.__class__.__name__
+                raise InapplicableChange(f"a change fits no field of {name} in this build")
+    if isinstance(value, tuple):
+        return tuple(parts)
+    return (value.mesh_constructor if isinstance(value, Struct) else value.__class__)(*parts)
 
 
-def _apply_to_map(value: Map, changes: Sequence[Change]) -> Map:
+def _apply_to_map(value: PersistentDict, changes: Sequence[Change]) -> PersistentDict:
     for change in changes:
         match change:
             case (Kind.EDIT, key, inner) if key in value:
-                value = value.put(key, apply(value[key], inner))
+                value = value.put(key, apply(value.get(key), inner))
             case (Kind.INSERT, key, item) if key not in value:
                 value = value.put(key, item)
             case (Kind.DELETE, key) if key in value:
@@ -371,8 +356,13 @@ def _apply_to_list(rest: List, changes: Sequence[Change]) -> List:
             case (Kind.SPLICE, int(index), int(count), List() as items) if (
                 0 <= (at := index - len(done)) <= at + count <= len(rest)
             ):
-                done = done.concat(rest.take(at)).concat(items)
-                rest = rest.drop(at + count)
+                if count == len(items) and count * _NEAR < at:
+                    # A few writes cost less than a copy of the items before them.
+                    for offset, item in enumerate(items):
+                        rest = rest.with_item(at + offset, item)
+                else:
+                    done = done.concat(rest.take(at)).concat(items)
+                    rest = rest.drop(at + count)
             case _:
                 raise InapplicableChange("a change does not fit the length of a list")
     return done.concat(rest)

@@ -55,8 +55,8 @@ from meshrt.process.core.timers import Timer
 from meshrt.system.crash.report import crash_site, report
 from meshrt.system.uptime import OFFSETS
 from meshrt.values import Panic
-from meshrt.values.changes import is_same
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.sameness import is_same
 
 OVERDUE: Final = Reason("custom", "interrupted, because the node is stopping")
 """The exit signal for a handler that keeps its key from moving. It counts as a panic."""

@@ -91,6 +91,9 @@ class ShardedWatch(Definition):
         items = () if polls is None else polls.open().values()
         return [item.poll for item in items if item.definition is self]
 
+    def is_in_memory(self, key: Key) -> bool:
+        return self._server(key) is not None
+
     def wake(self, key: Key) -> None:
         if isinstance(server := self._server(key), _WatchedServer):
             server.request_evaluation()

@@ -19,10 +19,10 @@ from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, WATCH_PREFIX
 from meshrt.process.core.process import Process
 from meshrt.process.observe.value_preview import preview
-from meshrt.values.changes import is_same
 from meshrt.values.failure import Cause, Failure
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.values.sameness import is_same
 lazy from meshrt.cluster.clients.client.pids import ask
 
 MAX_ARGUMENTS: Final = 128 << 10
@@ -111,6 +111,10 @@ class Definition(ABC):
     @abstractmethod
     def parked(self, key: Key) -> Iterable[Poll]:
         """Return the polls of this watch that are parked in a key on this node."""
+
+    @abstractmethod
+    def is_in_memory(self, key: Key) -> bool:
+        """Return whether this node has the state of a key."""
 
     @abstractmethod
     def wake(self, key: Key) -> None:

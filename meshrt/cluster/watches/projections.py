@@ -12,9 +12,9 @@ from collections import deque
 from functools import partial
 from itertools import islice
 from time import monotonic, perf_counter
-from typing import Any, Final
+from typing import Final
 
-from meshrt.cluster.terms.codec import Unsendable
+from meshrt.cluster.terms.codec import INT_MAX, Unsendable
 from meshrt.cluster.terms.stored import UnreadableState, decode_term, encode_term, serialize
 from meshrt.cluster.watches.definition import Definition, Key
 from meshrt.cluster.watches.polls import (
@@ -38,7 +38,9 @@ from meshrt.process.core.unique_ids import new_id
 from meshrt.system.crash.report import crash_site, report
 from meshrt.values.changes import diff
 from meshrt.values.collections.list import List
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
+from meshrt.values.sizes import exceeds, seems_to_exceed
 
 SWEEP_INTERVAL: Final = 15.0
 """The seconds without a poll after which a projection may be freed."""
@@ -55,7 +57,9 @@ _SWEEP_BATCH: Final = 2000
 _FAILURE_FACTOR: Final = 50
 _MAX_FAILURE_TIME: Final = 10.0
 
-# The state of a projection that has no value yet.
+_REMEDY: Final = "Let the watch return a part of the state, such as the last items or one page"
+
+# The state and the value of a projection that has none.
 _NEVER = sentinel("_NEVER")
 
 
@@ -83,7 +87,7 @@ class _Projection:
         self.names: object = None
         self.failure: Panicked | None = None
         self.retry_at = 0.0
-        self.value: object = None
+        self.value: object = _NEVER
         self.version: Version = (new_id(), 0)
         self.data: bytes | None = None
         self.size = self.growth = self.step_bytes = 0
@@ -101,26 +105,37 @@ class _Projection:
         """Evaluate the watch. Raises the body's exception, or `Panic` if the value is too large."""
         inputs = (state, names) if definition.presence else (state,)
         value = definition.function(me, *inputs, *self.arguments)
-        if not self.version[1]:
-            self._restart(value, _serialize(definition, value))
+        if self.value is _NEVER:
+            self._restart(definition, value)
         elif changes := diff(self.value, value):
-            self._advance(definition, value, changes)
+            self._advance(definition, value, List.adopt(changes))
         self.value = value
 
-    def _restart(self, value: object, data: bytes) -> None:
+    def release(self) -> None:
+        """Free the state and the value, which may share the state's buffers."""
+        self.state = self.value = _NEVER
+
+    @preemptible_passthrough
+    def _restart(self, definition: Definition, value: object) -> None:
+        """Let all nodes get the whole value, unless it is the one from before `release`."""
+        if (data := _serialize(definition, value)) == self.data:
+            return
+        self._set_data(data)
         self.steps.clear()
         self.step_bytes = 0
-        self._set_data(data)
         self.value, self.version = value, (self.version[0], self.version[1] + 1)
 
     def _set_data(self, data: bytes) -> None:
         self.data, self.size, self.growth = data, len(data), 0
 
-    def _advance(self, definition: Definition, value: object, changes: list[Any]) -> None:
+    @preemptible_passthrough
+    def _advance(self, definition: Definition, value: object, changes: List) -> None:
         try:
-            step = encode_term(List.adopt(changes))
+            step = None if _is_far_too_large(changes) else encode_term(changes)
         except Unsendable:
-            self._restart(value, _serialize(definition, value))
+            step = None
+        if step is None:
+            self._restart(definition, value)
             return
         # Serializing the value after each change would take time in proportion to its size.
         if self.size + self.growth + len(step) > MAX_VALUE:
@@ -148,8 +163,23 @@ class _Projection:
         return Whole(self.version, rosters, data)
 
 
+@preemptible_passthrough
 def _serialize(definition: Definition, value: object) -> bytes:
-    return serialize(value, f"the value of {definition.title}", MAX_VALUE)
+    """Serialize the value of a watch. Raises `Panic`."""
+    description = f"the value of {definition.title}"
+    data = None if _is_far_too_large(value) else serialize(value, description, INT_MAX)
+    if data is None or len(data) > MAX_VALUE:
+        size = f"more than {MAX_VALUE}" if data is None else len(data)
+        text = f"{description} would take {size} bytes, but the limit is {MAX_VALUE}"
+        raise Panic(f"{text}. {_REMEDY}")
+    return data
+
+
+@preemptible_in_callback
+def _is_far_too_large(value: object) -> bool:
+    # Serializing a whole large state would pause the node. The estimate spares other values the
+    # exact check.
+    return seems_to_exceed(value, 2 * MAX_VALUE) and exceeds(value, MAX_VALUE)
 
 
 class WatchedKey:
@@ -249,7 +279,10 @@ def _start_sweep(_timer: Timer) -> None:
 
 
 def _sweep(remaining: list[tuple[Definition, Key]]) -> None:
-    """Free the projections that have no parked poll, and had no poll since the last sweep."""
+    """Free the projections that have no parked poll, and had no poll since the last sweep.
+
+    The others must not keep the state of an entity that has been passivated.
+    """
     for _ in range(min(len(remaining), _SWEEP_BATCH)):
         definition, key = remaining.pop()
         watched = WATCHED[definition, key]
@@ -257,6 +290,8 @@ def _sweep(remaining: list[tuple[Definition, Key]]) -> None:
         for arguments, projection in [*watched.projections.items()]:
             if not (projection.is_used or arguments in parked):
                 del watched.projections[arguments]
+            elif not definition.is_in_memory(key):
+                projection.release()
             projection.is_used = False
         watched.presence.forget_departed()
         if not watched.projections:

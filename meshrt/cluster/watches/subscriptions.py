@@ -27,8 +27,8 @@ from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.suspending import call
 from meshrt.process.core.system_messages import system_message
 from meshrt.values import Atom
-from meshrt.values.changes import is_same
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.sameness import is_same
 
 _EVENT: Final = Atom("watch")
 

@@ -84,6 +84,10 @@ class EntityWatch(Definition):
             if turn.request.handler == name and turn.arguments
         ]
 
+    def is_in_memory(self, key: Key) -> bool:
+        driver = running_driver()
+        return driver is not None and self._address(key) in driver.host.owner.entities
+
     def wake(self, key: Key) -> None:
         if (driver := running_driver()) is not None:
             driver.retry_parked(self._address(key))

@@ -6,10 +6,11 @@ Each operation encodes only the part that has changed, with the encoder of that 
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
-from meshrt.values import List, Map, Some
+from meshrt.values import List, Map, Some, Struct
 from meshrt.values.changes import Change, Kind
 from meshrt.values.json.encode import Encoder, json_array, json_string
 from meshrt.values.json.part_encoders import element_encoder, field_encoder
+from meshrt.values.sizes import exceeds
 
 __mesh_preemptible__ = True
 
@@ -39,15 +40,19 @@ def json_patch(value: Any, changes: Sequence[Change], encode: Encoder) -> str:
     Unchanged parts are not encoded. Panics if a changed part has no JSON form.
     """
     texts: list[str] = []
-    overhead = 0
+    overhead, limit = 0, _SMALL_OVERHEAD
     whole = ""
     for operation in _operations("", value, changes, encode):
         texts.append(operation.text())
         overhead += len(texts[-1]) - len(operation.value)
-        if overhead > _SMALL_OVERHEAD:
-            whole = whole or root_patch(value, encode)
-            if overhead > len(whole):
-                return whole
+        if overhead > limit:
+            limit = 2 * overhead
+            # Encoding a far larger value would cost more than the patch.
+            if whole or not exceeds(value, limit):
+                whole = whole or root_patch(value, encode)
+                if overhead > len(whole):
+                    return whole
+                limit = len(whole)
     return json_array(texts)
 
 
@@ -55,6 +60,9 @@ def _operations(
     path: str, value: Any, changes: Sequence[Change], encode: Encoder
 ) -> Iterator[_Operation]:
     """Yield the operations for the part at `path`, whose new content is `value`."""
+    if changes and not isinstance(value, List | Map | Some | Struct):
+        # The parts of a variant have no encoders.
+        changes = [(Kind.REPLACE, value)]
     for change in changes:
         match change:
             case (Kind.REPLACE, _):

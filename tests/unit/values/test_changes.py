@@ -8,8 +8,10 @@ import pytest
 
 from meshrt.cluster.terms.stored import decode_term, encode_term
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Queue, Range, Set, Some, Struct, implement
-from meshrt.values.changes import InapplicableChange, Kind, apply, diff, is_same
+from meshrt.values.changes import InapplicableChange, Kind, apply, diff
+from meshrt.values.collections.list_overlay import Overlay
 from meshrt.values.decimal import decimal_of
+from meshrt.values.sameness import is_same
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, Typed
 from meshrt.values.structural import CUSTOM_EQUALITY, OWN_EQUALITY
 from meshrt.values.unknown_fields import ExtendedConstructor
@@ -99,7 +101,18 @@ def random_type(rng: random.Random, depth: int) -> RandomType:
                 entries = entries.put(key, first(entries.get(key, FRESH)))
         return entries
 
-    return rng.choice([struct, option, list_, map_, map_])
+    def tuple_(old: Any) -> Any:
+        pair = struct(old if old is FRESH else Pair(*old))
+        return pair.left, pair.right
+
+    def result(old: Any) -> Any:
+        cls, vary = (Ok, first) if rng.random() < 0.8 else (Err, second)
+        return cls(vary(old._0 if isinstance(old, cls) else FRESH))
+
+    def queue(old: Any) -> Any:
+        return Queue(list_(old if old is FRESH else old.items))
+
+    return rng.choice([struct, option, list_, map_, map_, tuple_, result, queue])
 
 
 @pytest.mark.parametrize("seed", sampled_seeds(range(40), 10))
@@ -114,6 +127,52 @@ def test_changes_rebuild_random_values_of_random_types(seed: int) -> None:
             check(old, versions[-1])
             check(rng.choice(versions), rng.choice(versions))
             assert diff(old, transmitted(old)) == []
+
+
+def edited_list(rng: random.Random, items: List, item: Callable[[], Any]) -> List:
+    at = rng.randrange(len(items))
+    return rng.choice(
+        [
+            lambda: items.append(item()),
+            lambda: items.prepend(item()),
+            lambda: items.tail().append(item()),
+            lambda: items.tail().prepend(item()),
+            lambda: items.with_item(at, item()),
+            lambda: items.with_item(at, item()),
+            lambda: items.take(at // 8).concat(items.drop(at // 8 + 1)),
+        ]
+    )()
+
+
+@pytest.mark.parametrize("seed", sampled_seeds(range(30), 6))
+def test_changes_rebuild_random_versions_of_large_collections(seed: int) -> None:
+    rng = random.Random(seed)
+    # With few distinct items, many edits change nothing.
+    distinct, wrap = [1, 2, 50][seed % 3], rng.choice([int, Some])
+    keys = rng.choice([range(300), [(number, 0.5) for number in range(300)]])
+
+    def item() -> Any:
+        return wrap(rng.randrange(distinct))
+
+    def edited(value: Any) -> Any:
+        if isinstance(value, List):
+            return edited_list(rng, value, item)
+        if isinstance(value, Queue):
+            return Queue(edited_list(rng, value.items, item))
+        key = rng.choice(keys[-rng.choice([1, 3, 300]) :])
+        value = value.delete(key) if rng.random() < 0.6 else value
+        return value.put(key, item()) if rng.random() < 0.8 else value
+
+    items = List.adopt([item() for _ in keys])
+    for first in (items, Queue(items), Map({key: item() for key in keys}), Set.of_list([*keys])):
+        versions = [first]
+        for _ in range(25):
+            old = new = rng.choice(versions[-2:])
+            for _ in range(rng.choice([1, 1, 2, 8])):
+                new = edited(new)
+            versions.append(new)
+            check(old, new)
+            check(*rng.sample(versions, 2))
 
 
 def card(number: int) -> Pair:
@@ -180,6 +239,25 @@ def test_apply_shares_unchanged_parts() -> None:
     assert result.right["a"] is old.right["a"]
 
 
+def test_thousands_of_puts_do_not_replace_a_large_map() -> None:
+    old = new = Map(dict.fromkeys(range(100_000), "a text"))
+    for key in range(3000):
+        new = new.put(30 * key, "another")
+    assert check(Some(old), Some(new)) < 3000 * 20
+
+
+def test_replaced_item_is_applied_without_copying_the_list() -> None:
+    old = List.from_iterable(range(1000))
+    new = apply(old, diff(old, old.with_item(500, -1)))
+    assert new[500] == -1
+    assert isinstance(new.items, Overlay)
+
+
+def test_short_rest_does_not_keep_a_long_buffer() -> None:
+    items = List.from_iterable(range(100_000))
+    assert items.drop(99_950).items == items.between(99_950, 100_000).items == items[-50:]
+
+
 def test_many_changes_fit_into_a_term() -> None:
     old = Map(dict.fromkeys(range(2100), 0))
     check(old, old.with_values([1] * 2100))
@@ -241,6 +319,9 @@ REPLACEMENT = ((Kind.REPLACE, 1),)
 @pytest.mark.parametrize(
     ("value", "change"),
     [
+        ((1, 2), (Kind.EDIT, 2, REPLACEMENT)),
+        (Set.of_list([1]), (Kind.INSERT, 1, None)),
+        (Queue(List.of(1)), (Kind.SPLICE, 1, 1, List.of())),
         (Pair(1, 2), (Kind.EDIT, "right#other", REPLACEMENT)),
         (Pair(1, 2), (Kind.EDIT, "left", 7)),
         (NONE, (Kind.EDIT, None, REPLACEMENT)),

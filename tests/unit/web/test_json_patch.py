@@ -82,3 +82,11 @@ def test_splice_removes_replaces_and_adds(middle: list[int]) -> None:
 def test_patch_that_repeats_a_long_path_becomes_the_whole_value() -> None:
     old, new = (Map({"k" * 1000: List.from_iterable(range(size))}) for size in (100, 1))
     assert [operation[:2] for operation in operations(old, new)] == [("replace", "")]
+
+
+def test_long_patch_does_not_encode_a_far_larger_value() -> None:
+    # Encoding the whole map would panic.
+    old = new = Map({f"card {number}": 0.0 for number in range(100_000)} | {"other": inf})
+    for number in range(3000):
+        new = new.put(f"card {number}", 1.0)
+    assert len(json.loads(json_patch(new, diff(old, new), json_value))) == 3000
