@@ -328,15 +328,6 @@ class PersistentDict(DictVersion):
         keys = list(self.ordered_entries())
         return keys if self._undo_log is None else self._unwrap_tokens(keys)
 
-    def last_keys(self, count: int) -> list[Any]:
-        """Return the last `count` keys in order, without sorting the dict."""
-        owner = self._claim()
-        try:
-            keys = (owner._undo_log or UndoLog()).reversed_keys(owner.own_entries())
-            return list(islice(keys, count))[::-1]
-        finally:
-            owner._is_idle = True
-
     def _unwrap_tokens(self, keys: list[Any]) -> list[Any]:
         """Return `keys` with each token replaced by its key."""
         if self._undo_log is None or self._undo_log.tokens is None:
