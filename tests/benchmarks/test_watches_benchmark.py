@@ -17,6 +17,7 @@ from scripts.benchmarks.watches.measurements import (
     edit_cost,
     idle_cost,
     serving,
+    write_cost,
 )
 
 
@@ -46,6 +47,13 @@ def test_edits_and_idle_watchers_are_measured(server: Server) -> None:
         board.join(3)
         assert edit_cost(server, board, 5, seed=0).size > 0
     assert idle_cost(server, boards=2, watchers=3, seconds=0.05).cpu >= 0
+
+
+@pytest.mark.slow
+def test_edits_of_concurrent_writers_reach_a_later_watcher(server: Server) -> None:
+    with closing(Board(server.port, "writers", 200)) as board:
+        assert write_cost(server, board, writers=4, count=5, seed=0).rate > 0
+        assert len(board.watchers[0].page["cards"]) == 200
 
 
 @pytest.mark.slow

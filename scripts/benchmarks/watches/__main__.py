@@ -25,6 +25,7 @@ from scripts.benchmarks.watches.measurements import (
     edit_cost,
     idle_cost,
     serving,
+    write_cost,
 )
 from scripts.benchmarks.workflows.systems import System, available
 from tests.support.conda_forge import Missing
@@ -36,6 +37,9 @@ CARDS = (10, 5000)
 WATCHERS = 100
 EDITS = 200
 
+WRITERS = 32
+EDITS_PER_WRITER = 100
+
 IDLE_WATCHERS = 10_000
 # The watchers of each board, by the name of the part.
 IDLE_PARTS = {"idle": 10, "idle-alone": 1}
@@ -43,6 +47,7 @@ IDLE_PARTS = {"idle": 10, "idle-alone": 1}
 IDLE_SECONDS = 60.0
 
 EDIT_COLUMNS = ("CPU ms/edit", "ms to the last watcher", "bytes/watcher")
+WRITE_COLUMNS = ("CPU ms/edit", "edits/s")
 IDLE_COLUMNS = ("% of a core", "MB")
 
 Results = dict[tuple[str, System], list[Sequence[float]]]
@@ -58,7 +63,7 @@ def table(title: str, columns: Sequence[str], results: Results) -> list[list[str
         line = [workload, system.title]
         for at, figure in enumerate(figures):
             ratio = f"{figure / baseline[at]:.2f}" if baseline and baseline[at] else ""
-            line += [f"{figure:,.1f}", ratio]
+            line += [f"{figure:,.{2 if 0 < figure < 1 else 1}f}", ratio]
         lines.append(line)
     return lines
 
@@ -76,6 +81,20 @@ def _edits(systems: Sequence[System], rounds: int, count: int) -> Results:
                         board.edit(count // 10, seed=rounds)
                         cost = edit_cost(server, board, count, seed=number)
                     results[f"{cards:,} cards", server.system].append(cost)
+    return results
+
+
+def _writes(systems: Sequence[System], rounds: int, count: int) -> Results:
+    results: Results = defaultdict(list)
+    cards = max(CARDS)
+    with ExitStack() as stack:
+        servers = [stack.enter_context(serving(system)) for system in systems]
+        for number in range(rounds):
+            for server in servers:
+                with closing(Board(server.port, f"writers-{number}", cards)) as board:
+                    board.edit_together(WRITERS, count // 10, seed=rounds)
+                    cost = write_cost(server, board, WRITERS, count, seed=number)
+                results[f"{cards:,} cards", server.system].append(cost)
     return results
 
 
@@ -100,7 +119,7 @@ def main(arguments: list[str]) -> int:
         "a tenth of the edits, the idle watchers and their time",
         rounds=3,
     )
-    names, parts = [system.name for system in SYSTEMS], ["edits", *IDLE_PARTS]
+    names, parts = [system.name for system in SYSTEMS], ["edits", "writers", *IDLE_PARTS]
     parser.add_argument(
         "--system", choices=names, action="append", help="measure only this system (repeatable)"
     )
@@ -122,6 +141,9 @@ def main(arguments: list[str]) -> int:
             if part == "edits":
                 results = _edits(systems, options.rounds, EDITS // scale)
                 lines = table(f"{WATCHERS} watchers", EDIT_COLUMNS, results)
+            elif part == "writers":
+                results = _writes(systems, options.rounds, EDITS_PER_WRITER // scale)
+                lines = table(f"{WRITERS} writers", WRITE_COLUMNS, results)
             else:
                 watchers = IDLE_PARTS[part]
                 boards = IDLE_WATCHERS // scale // watchers

@@ -5,7 +5,7 @@ import selectors
 import socket
 import string
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 from random import Random
 from time import monotonic, perf_counter
@@ -47,6 +47,16 @@ def _text(random: Random) -> str:
 def _card(random: Random) -> Card:
     x, y = random.randrange(4000), random.randrange(3000)
     return Card(id=random.randbytes(8).hex(), text=_text(random), x=x, y=y)
+
+
+def _edited(card: Card, random: Random) -> Card:
+    """Return the card at another position, or with another text."""
+    card, new = card.copy(), _card(random)
+    if random.random() < 0.7:
+        card["x"], card["y"] = new["x"], new["y"]
+    else:
+        card["text"] = new["text"]
+    return card
 
 
 class Watcher:
@@ -145,16 +155,31 @@ class Board:
         with closing(self._connect()) as connection:
             connection.connect()
             while len(edits) < count:
-                old, new = self._cards[self._random.choice(ids)], _card(contents)
-                card = old.copy()
-                if contents.random() < 0.7:
-                    card["x"], card["y"] = new["x"], new["y"]
-                else:
-                    card["text"] = new["text"]
+                old = self._cards[self._random.choice(ids)]
+                card = _edited(old, contents)
                 # Mesh sends nothing for an edit that changes nothing.
                 if card != old:
                     edits.append(self._put(connection, card))
         return edits
+
+    def edit_together(self, writers: int, count: int, seed: int) -> None:
+        """Let each of `writers` connections edit `count` random cards, one after the other.
+
+        The writers have different cards, so the order of their requests does not matter.
+        """
+        contents, ids = Random(seed), [*self._cards]
+        shares = [ids[first::writers] for first in range(writers)]
+        with ExitStack() as stack:
+            connections = [stack.enter_context(closing(self._connect())) for _ in shares]
+            for number in range(count):
+                for connection, share in zip(connections, shares, strict=True):
+                    card = _edited(self._cards[self._random.choice(share)], contents)
+                    self._cards[card["id"]] = card
+                    if number:
+                        _expect_success(connection)
+                    self._send(connection, "POST", card)
+            for connection in connections:
+                _expect_success(connection)
 
     def _put(self, connection: HTTPConnection, card: Card) -> Edit:
         self._cards[card["id"]] = card

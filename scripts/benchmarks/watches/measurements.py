@@ -47,6 +47,13 @@ class EditCost(NamedTuple):
     size: float
 
 
+class WriteCost(NamedTuple):
+    """The CPU milliseconds of an edit by one of several writers, and the edits per second."""
+
+    cpu: float
+    rate: float
+
+
 class IdleCost(NamedTuple):
     """The percentage of a core, and the megabytes that the boards and their watchers have added."""
 
@@ -84,6 +91,16 @@ def edit_cost(server: Server, board: Board, count: int, seed: int) -> EditCost:
     board.check()
     latency = median(edit.latency for edit in edits)
     return EditCost(1000 * cpu / count, 1000 * latency, median(edit.size for edit in edits))
+
+
+def write_cost(server: Server, board: Board, writers: int, count: int, seed: int) -> WriteCost:
+    """Let each writer edit a board without watchers `count` times. Raises `Failed` or `OSError`."""
+    start, before = monotonic(), cpu_seconds(*server.pids)
+    board.edit_together(writers, count, seed)
+    cpu, elapsed = cpu_seconds(*server.pids) - before, monotonic() - start
+    # A new watcher checks that the server has all edits.
+    board.join(1)
+    return WriteCost(1000 * cpu / (writers * count), writers * count / elapsed)
 
 
 def _private_megabytes(server: Server) -> float:
