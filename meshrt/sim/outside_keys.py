@@ -20,9 +20,6 @@ class _TestRouter:
     def process_of(self, _pid: object) -> None:
         return None
 
-    def find(self, _name: str, _key: object) -> None:
-        return None
-
     def without_process(self) -> tuple[()]:
         return ()
 

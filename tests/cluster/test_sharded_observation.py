@@ -107,7 +107,8 @@ def test_observe_finds_a_key_that_has_arrived_without_a_process() -> None:
         }
         b = RoomNode(names[1], a)
         wait_until(lambda: b.metrics().get("mesh_ready") == 1, "the new node has its share")
-        assert b.metrics()["keys Main.Room"] > b.metrics().get("mesh_processes Main.Room", 0)
+        processes = b.metrics().get("mesh_processes Main.Room", 0)
+        assert b.metrics()["keys Main.Room"] > processes
         assert a.metrics()["move_estimate_seconds"] > 0
         listing = query_processes("mailbox", 200, b.name, COOKIE, TIMEOUT)
         rows = [row for row in listing.processes if row.definition == "Main.Room"]
@@ -122,7 +123,9 @@ def test_observe_finds_a_key_that_has_arrived_without_a_process() -> None:
             assert (found.node, found.process["label"]) == (b.name, label)
             assert found.process["pid"] == row.pid == pids[label]
         earlier_pid = rows[0].pid.replace(">", "0>")
-        for text in earlier_pid, 'Room("absent")', "Room(1)", 'Hall("room 1")':
+        assert b.metrics().get("mesh_processes Main.Room", 0) == processes, "a lookup wakes no key"
+        assert query_process('Room("absent")', b.name, COOKIE, TIMEOUT).key.status == "not running"
+        for text in earlier_pid, 'Hall("room 1")':
             with pytest.raises(NoSuchProcess):
                 query_process(text, b.name, COOKIE, TIMEOUT)
 

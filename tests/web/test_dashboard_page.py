@@ -21,6 +21,7 @@ from meshrt.cluster.wire.messages import StatusReply
 from meshrt.process.observe import runtime_metrics as metrics
 from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.cluster.observed_keys import HOSTILE, key_nodes
 from tests.cluster.observed_rooms import ROOMS, RoomNode, block_rooms, node_names, older_node
 from tests.cluster.store_cluster import wait_until
 from tests.support.admin_replies import node_status
@@ -609,3 +610,34 @@ def test_page_lists_the_workers_and_counts_their_memory(browser: Browser) -> Non
             page.wait("/Memory[2-9]\\d\\d MB/.test(document.querySelector('.tiles')?.textContent)")
             click(page, "nav a", "Processes")
             wait_for_text(page, "tbody tr:first-child", "Python process1")
+
+
+@pytest.mark.external
+def test_page_ranks_and_opens_the_keys_of_the_cluster(browser: Browser, tmp_path: Path) -> None:
+    with key_nodes(tmp_path) as (a, b, c):
+        a.perform("large", "plans")
+        a.perform("hall", HOSTILE)
+        b.start("think", "plans")
+        with running_dashboard(c.name) as (_, url):
+            # The browser cannot ask for values.
+            page = browser.open(f"{url}&view=processes&values=show")
+            page.wait("document.querySelector('input')")
+            page.type("input", 'Board("plans")')
+            wait_for_text(page, "aside dd", "kB stored")
+            wait_for_text(page, "aside dd", "%")
+            wait_for_text(page, "aside p", "Cards. Start the dashboard with --show-values")
+        with running_dashboard(c.name, "--show-values") as (_, url):
+            page = browser.open(f"{url}&view=keys")
+            click(page, "tbody tr:first-child .pid", 'Board("plans")')
+            wait_for_text(page, "aside pre", "… 4990 more}, pin: Pin(…)")
+            click(page, ".choices a", "Largest")
+            click(page, "tbody tr:first-child .pid", MARKUP)
+            wait_for_text(page, "aside h2", "\\u{1b}[31m\\t\\u{202e})")
+            wait_for_text(page, "aside pre", "xxx…")
+            assert page.value("document.querySelectorAll('main img').length") == 0
+            page.type("input", 'Board("absent")')
+            wait_for_text(page, "aside dd", "not in memory")
+            page.resize(360, 700)
+            page.wait("document.documentElement.scrollWidth <= 360")
+            a.kill()
+            wait_for_text(page, ".card p", "Without the keys of a")

@@ -1,18 +1,20 @@
-"""`meshc observe`: show a node's processes and supervision tree, or the details of one process."""
+"""`meshc observe`: show a node's processes, the cluster's keys, or one process or key."""
 
 import argparse
 import shutil
 import sys
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 
+from meshc.cli.commands.observe_keys import key_fields, ranking_lines, state_lines
 from meshc.cli.node_client import show_replies
 from meshc.cli.output.text import json_text, size_text, table
+from meshc.tools.dashboard.cluster_keys import ClusterKeys, discover_nodes, look_up, rank_keys
 from meshc.tools.dashboard.metrics import EntityFigures, Metric, entity_figures
 from meshc.tools.dashboard.observe_client import (
     ProcessDetails,
-    query_process,
     query_processes,
     query_snapshot,
 )
@@ -56,6 +58,8 @@ def observe(options: argparse.Namespace) -> int:
             return json_text({"target": options.target, **asdict(response)}, indent=2)
         if isinstance(response, ProcessDetails):
             lines = process_lines(response)
+        elif isinstance(response, ClusterKeys):
+            lines = ranking_lines(response, options.by)
         else:
             lines = overview_lines(response, options.target)
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
@@ -69,21 +73,36 @@ def observe(options: argparse.Namespace) -> int:
 
 def _query(
     options: argparse.Namespace, cookie: str, timeout: float, *, wait_for_sample: bool
-) -> ProcessDetails | Overview:
+) -> ProcessDetails | Overview | ClusterKeys:
+    def sampled[R](query: Callable[[], R], has_times: Callable[[R], bool]) -> R:
+        response = query()
+        if not wait_for_sample or has_times(response):
+            return response
+        # The first request only starts the CPU sampler.
+        time.sleep(_REFRESH_SECONDS)
+        return query()
+
     if options.process:
-        return query_process(options.process, options.target, cookie, timeout)
+        return sampled(
+            partial(look_up, options.process, options.show_values, options.target, cookie, timeout),
+            lambda details: details.key is None or details.key.time is not None,
+        )
+    if options.keys:
+        nodes = discover_nodes(options.target, cookie, timeout)
+        return sampled(
+            partial(rank_keys, options.by, options.limit, nodes, cookie, timeout),
+            lambda ranking: ranking.has_times or options.by == "memory",
+        )
 
     def query_sorted(order: str) -> Overview:
         return query_processes(order, options.limit, options.target, cookie, timeout)
 
-    response = query_sorted("mailbox" if options.by == "memory" else options.by)
-    if wait_for_sample and any(process.time is None for process in response.processes):
-        # The first request only starts the CPU sampler.
-        time.sleep(_REFRESH_SECONDS)
-        response = query_sorted(options.by)
-    elif options.by == "memory":
-        response = query_sorted("memory")
+    response = sampled(
+        partial(query_sorted, "mailbox" if options.by == "memory" else options.by),
+        lambda overview: all(process.time is not None for process in overview.processes),
+    )
     if options.by == "memory":
+        response = query_sorted("memory")
         metrics = query_snapshot(options.target, cookie, timeout).metrics
         response = replace(response, entities=with_backlogs(response.entities or (), metrics))
     return response
@@ -219,14 +238,21 @@ def _rules(supervisor: Supervision) -> str:
 
 
 def process_lines(details: ProcessDetails) -> list[str]:
-    """Format the details and recent messages of one process."""
-    fields = [(name, value) for name, value in details.process.items() if value]
-    state, mailbox = _sizes(details.memory)
-    fields = [("node", details.node), *fields, ("state size", state), ("mailbox size", mailbox)]
-    lines = table([(f"{name}:", value) for name, value in fields])
+    """Format the details and recent messages of one process, or the details of a key."""
+    fields = {"node": details.node, **(key_fields(details.key) if details.key else {})}
+    is_entity = details.key is not None and details.key.kind == "entity"
+    if not is_entity:
+        fields |= {name: value for name, value in details.process.items() if value}
+    if details.memory and not is_entity:
+        fields["state size"], fields["mailbox size"] = _sizes(details.memory)
+    lines = table([(f"{name}:", value) for name, value in fields.items()])
     if details.stack:
         lines.append("stack:")
         lines += [f"  in {at.function} at {at.file}:{at.line}" for at in details.stack]
+    if details.key is not None:
+        lines += state_lines(details.key, details.state)
+        if is_entity or details.memory is None:
+            return lines
     if details.messages is None:
         return [*lines, "last messages: hidden; the node must be started with MESH_REPL=allow"]
     return [*lines, "last messages:", *(f"  {text}" for text in details.messages or ["(none)"])]

@@ -10,7 +10,8 @@ HELP = "monitor the processes of a running node"
 DESCRIPTION = (
     "Show the processes and the supervision tree of a running node, or the stack, memory and "
     "recent messages of one process. On a terminal, the view refreshes every second until you "
-    "press Ctrl-C. With --web, serve a dashboard of the whole cluster."
+    "press Ctrl-C. With --keys, rank the entities and sharded keys of the whole cluster. With "
+    "--web, serve a dashboard of the whole cluster."
 )
 
 
@@ -21,9 +22,13 @@ def add_options(parser: Parser) -> None:
         "process",
         metavar="PROCESS",
         nargs="?",
-        help="pid, local name, global name or text of a Name<T> of a process to show; "
-        "its recent messages need a "
-        "node that runs with MESH_REPL=allow",
+        help="pid, local name, global name or text of a Name<T> of a process to show, or a key "
+        "such as 'Room(\"red\")'; recent messages need a node that runs with MESH_REPL=allow",
+    )
+    parser.add_argument(
+        "--keys",
+        action="store_true",
+        help="list the busiest keys of the whole cluster, or the largest with --by memory",
     )
     parser.add_argument(
         "--by",
@@ -34,7 +39,7 @@ def add_options(parser: Parser) -> None:
         "--limit",
         type=whole_number("a positive integer"),
         metavar="N",
-        help="show at most N processes, and N children per supervisor (default: 20)",
+        help="show at most N processes or keys, and N children per supervisor (default: 20)",
     )
     add_cookie(parser)
     add_timeout(parser)
@@ -55,19 +60,26 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--show-values",
         action="store_true",
-        help="let the dashboard show the arguments and results of runs and their steps",
+        help="show the state of a key, and in the dashboard the arguments and results of runs",
     )
 
 
 def execute(options: argparse.Namespace) -> int:
+    if options.keys and (options.web or options.process or options.by in ("mailbox", "restarts")):
+        raise UsageError(
+            "--keys can be combined with --by time or memory, not with PROCESS or --web"
+        )
     if options.web:
         if options.process or options.by or options.limit or options.once or options.json:
             raise UsageError(
                 "--web cannot be combined with PROCESS, --by, --limit, --once or --json"
             )
         return serve(options)
-    for name in ("port", "control", "show_values"):
+    for name in ("port", "control"):
         if getattr(options, name):
-            raise UsageError(f"--{name.replace('_', '-')} needs --web")
-    options.by, options.limit = options.by or "mailbox", options.limit or 20
+            raise UsageError(f"--{name} needs --web")
+    if options.show_values and not options.process:
+        raise UsageError("--show-values needs --web, or a key as PROCESS")
+    options.by = options.by or ("time" if options.keys else "mailbox")
+    options.limit = options.limit or 20
     return observe(options)

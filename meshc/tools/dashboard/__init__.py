@@ -6,6 +6,7 @@ metrics         the metrics of a snapshot, and the figures derived from them
 monitor         node discovery, polling and history
 routes          the recent HTTP requests by route
 leases          the leases of the whole cluster
+cluster_keys    the lookup and the ranking of keys in the whole cluster
 server          the HTTP server and its access rules
 static/         the page
 """

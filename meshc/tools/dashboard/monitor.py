@@ -175,6 +175,15 @@ class Monitor:
         node = self._nodes.get(name)
         return None if node is None else node.address
 
+    def live_addresses(self) -> dict[str, str]:
+        """Return the addresses of the nodes that are not down, by name."""
+        with self._lock:
+            return {
+                name: node.address
+                for name, node in self._nodes.items()
+                if not _error_of(name, node)
+            }
+
     def view(self, since: float) -> ClusterView:
         """Return the leases, and all nodes with their samples after the Unix time `since`.
 
@@ -267,10 +276,15 @@ def _peer(session: SessionStatus) -> Peer:
     )
 
 
-def _describe_node(name: str, node: Node, since: float) -> NodeView:
-    error, due_at, status, snapshot = node.error, node.due_at, node.status, node.snapshot
+def _error_of(name: str, node: Node) -> str:
+    error, due_at = node.error, node.due_at
     if not error and due_at is not None and time.monotonic() > due_at + PATIENCE:
-        error = f"no response from {name} within {PATIENCE:g} s"
+        return f"no response from {name} within {PATIENCE:g} s"
+    return error
+
+
+def _describe_node(name: str, node: Node, since: float) -> NodeView:
+    error, status, snapshot = _error_of(name, node), node.status, node.snapshot
     return NodeView(
         name=name,
         state="down" if error else "connecting" if node.last_seen is None else "up",

@@ -14,6 +14,8 @@ from meshc.tools.dashboard.replies import (
     Clients,
     DefinitionStatistics,
     Frame,
+    KeyFigures,
+    KeyState,
     LocalProcess,
     Memory,
     Overview,
@@ -23,12 +25,16 @@ from meshc.tools.dashboard.replies import (
     Runs,
     Snapshot,
     SnapshotReply,
+    TopKeys,
 )
 from meshrt.cluster.admin.admin_client import AdminRequestError, query_subject, route_of
 from meshrt.durable.schema.json_form import FormError, from_data
 from meshrt.process.observe.runtime_metrics import REFRESH_TIMEOUT
 
 _STACK_DEPTH = 100
+
+# The nodes that one lookup asks. While a key moves, they can disagree about its owner.
+_MAX_HOPS = 4
 
 # The runs in a page of the list, and the operations in a page of the timeline.
 _RUNS_PAGE = 50
@@ -44,9 +50,9 @@ class NoSuchProcess(AdminRequestError):
 
 @dataclass(frozen=True, kw_only=True)
 class ProcessDetails:
-    """A process on `node`, with the pairs of `Process.info` as `process`.
+    """A process or a `key` on `node`, with the pairs of `Process.info` as `process`.
 
-    `messages` is None unless the node shows them.
+    `messages` is None unless the node shows them, and `state` unless it was requested for a key.
     """
 
     node: str
@@ -54,6 +60,8 @@ class ProcessDetails:
     stack: tuple[Frame, ...]
     memory: Memory | None
     messages: tuple[str, ...] | None
+    key: KeyFigures | None = None
+    state: KeyState | None = None
 
 
 def query_processes(order: str, limit: int, target: str, cookie: str, timeout: float) -> Overview:
@@ -68,11 +76,18 @@ def query_definitions(target: str, cookie: str, timeout: float) -> dict[str, Def
     return decode(dict[str, DefinitionStatistics], reply, target)
 
 
-def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) -> ProcessDetails:
-    """Return the details of the process with the pid, key or name `pid_or_name`.
+def query_keys(order: str, limit: int, target: str, cookie: str, timeout: float) -> TopKeys:
+    """Return the first `limit` keys of the node `target`, by `time` or `memory`."""
+    return decode(TopKeys, query_subject("keys", order, limit, target, cookie, timeout), target)
 
-    A key or a global name can lead to another node. Raises `NoSuchProcess` if the process does not
-    exist.
+
+def query_process(
+    pid_or_name: str, target: str, cookie: str, timeout: float, *, shows_state: bool = False
+) -> ProcessDetails:
+    """Return the details of the process or the key with the pid or name `pid_or_name`.
+
+    A key or a global name can lead to another node. Raises `NoSuchProcess` if the process or the
+    key's type does not exist.
     """
 
     def query_node(subject: str, key: str, limit: int, node: str) -> object:
@@ -83,16 +98,20 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
                 raise NoSuchProcess(str(error)) from None
             raise
 
-    reply = query_node("process", pid_or_name, _STACK_DEPTH, target)
-    with _rejecting_invalid_reply(target):
-        found: LocalProcess | RemoteProcess = from_data(
-            LocalProcess | RemoteProcess, reply, allow_surrogates=True
-        )
-    if isinstance(found, RemoteProcess):
-        target = route_of(target).target_for(found.home)
+    for _ in range(_MAX_HOPS):
         reply = query_node("process", pid_or_name, _STACK_DEPTH, target)
-        found = decode(LocalProcess, reply, target)
-    messages = None
+        with _rejecting_invalid_reply(target):
+            found: LocalProcess | RemoteProcess = from_data(
+                LocalProcess | RemoteProcess, reply, allow_surrogates=True
+            )
+        if isinstance(found, LocalProcess):
+            break
+        target = route_of(target).target_for(found.home)
+    else:
+        raise AdminRequestError(f"{pid_or_name} is moving between nodes. Try again")
+    messages = state = None
+    if shows_state and found.key is not None:
+        state = decode(KeyState, query_node("state", pid_or_name, 1, target), target)
     if found.shows_messages:
         reply = query_node("messages", found.process.get("pid", pid_or_name), 1, target)
         messages = decode(RecentMessages, reply, target).messages
@@ -102,6 +121,8 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
         stack=found.stack,
         memory=found.memory,
         messages=messages,
+        key=found.key,
+        state=state,
     )
 
 

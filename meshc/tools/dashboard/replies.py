@@ -155,10 +155,53 @@ class Frame:
 
 
 @dataclass(frozen=True, kw_only=True)
+class KeyFigures:
+    """An entity or a key of a sharded service, as `kind` says. `name` is like `Room("red")`.
+
+    Attributes:
+        time: The CPU usage as a fraction of a core, or None if it has not been measured yet.
+        turns: The turns of an entity per second, or None if they have not been counted.
+        queue: The number of waiting requests.
+        size: The stored bytes of an entity, or the approximate bytes of a sharded state in memory.
+        state_type: The name of the state's type, or None if the state is not in memory.
+    """
+
+    name: str
+    kind: str
+    status: str
+    time: float | None
+    turns: float | None
+    queue: int
+    size: int | None
+    state_type: str | None
+
+
+@dataclass(frozen=True, kw_only=True)
+class TopKeys:
+    """The first keys of a node. It had no time to measure the size of `unmeasured` keys."""
+
+    keys: tuple[KeyFigures, ...]
+    unmeasured: int
+    has_times: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class KeyState:
+    """The abbreviated state of a key, or None. It includes `uncommitted` turns."""
+
+    text: str | None
+    uncommitted: int
+
+
+@dataclass(frozen=True, kw_only=True)
 class LocalProcess:
-    """A process of the queried node. `process` has the pairs of `Process.info`."""
+    """A process or a `key` of the queried node.
+
+    `process` has the pairs of `Process.info`. It is empty for a key without a pid or a process.
+    """
 
     process: dict[str, str]
+    key: KeyFigures | None = None
     stack: tuple[Frame, ...]
     memory: Memory | None = None
     shows_messages: bool

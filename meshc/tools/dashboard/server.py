@@ -13,10 +13,10 @@ from pathlib import Path
 from socketserver import ThreadingTCPServer
 from urllib.parse import parse_qsl
 
+from meshc.tools.dashboard.cluster_keys import look_up, rank_keys
 from meshc.tools.dashboard.monitor import Monitor
 from meshc.tools.dashboard.observe_client import (
     NoSuchProcess,
-    query_process,
     query_processes,
     query_run,
     query_runs,
@@ -24,9 +24,11 @@ from meshc.tools.dashboard.observe_client import (
 )
 from meshrt.cluster.admin.admin_client import AdminRequestError
 from meshrt.cluster.admin.host_check import is_local_host
+from meshrt.process.observe.keys import KEY_ORDERS
 from meshrt.process.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
+_KEY_LIMIT = 10
 _MAX_BODY_BYTES = 16_384
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",
@@ -46,7 +48,7 @@ class Server(ThreadingTCPServer):
 
     Attributes:
         allows_control: Whether the page may resume, cancel and pause.
-        shows_values: Whether the page may see the values in runs.
+        shows_values: Whether the page may see the values in runs, and the states of keys.
         token: The secret that a request for data or for a change must present.
         files: The media type and the content of each file of the page, by URL path.
     """
@@ -167,6 +169,10 @@ class _Handler(BaseHTTPRequestHandler):
             return 200, vars(view) | {"allows_control": self.server.allows_control}
         if path == "/api/routes":
             return 200, {"routes": monitor.recent_routes(query.get("node"))}
+        if path == "/api/keys":
+            if (order := query.get("by", "time")) not in KEY_ORDERS:
+                return 400, {"error": f"by= must be one of {', '.join(KEY_ORDERS)}"}
+            return 200, monitor.run_query(rank_keys, order, _KEY_LIMIT, monitor.live_addresses())
         if path not in ("/api/processes", "/api/process", "/api/runs", "/api/run"):
             return 404, {"error": "no such route"}
         if (order := query.get("by", "mailbox")) not in ORDERS:
@@ -186,7 +192,8 @@ class _Handler(BaseHTTPRequestHandler):
         if path == "/api/run":
             return 200, monitor.run_query(query_run, query, address)
         if path == "/api/process":
-            return 200, monitor.run_query(query_process, query["process"], address)
+            shows_state = self.server.shows_values
+            return 200, monitor.run_query(look_up, query["process"], shows_state, address)
         return 200, monitor.run_query(query_processes, order, _PROCESS_LIMIT, address)
 
     def send_error(self, code: int, message: str | None = None, explain: str | None = None) -> None:

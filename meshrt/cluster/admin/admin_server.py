@@ -59,7 +59,7 @@ _NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
 _OBSERVE_SUBJECTS: Final = frozenset(
-    {"processes", "process", "snapshot", "clients", "runs", "run", "control"}
+    {"processes", "process", "keys", "state", "snapshot", "clients", "runs", "run", "control"}
 )
 
 _ALL_SUBJECTS: Final = frozenset({"repl", "messages", *_OBSERVE_SUBJECTS, *SUBJECTS})

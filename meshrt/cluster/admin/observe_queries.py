@@ -7,16 +7,25 @@ import json
 import mmap
 import re
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from heapq import nlargest
 from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.process.behaviours.definitions import key_title
-from meshrt.process.core.key_pid import KEY_ROUTER, KeyPid
+from meshrt.process.core.key_pid import KeyPid
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.observe.collection import collect
 from meshrt.process.observe.health import join_status
+from meshrt.process.observe.keys import (
+    KEY_ORDERS,
+    Key,
+    find_key,
+    key_details,
+    state_details,
+    top_keys,
+)
 from meshrt.process.observe.memory import Meter
 from meshrt.process.observe.metrics import Metric
 from meshrt.process.observe.overview import ORDERS, definitions, processes
@@ -38,8 +47,8 @@ _SNAPSHOT_CLIENTS: Final = 100
 
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
 
-# A key such as `Room("red")` or `Seat(7)`, or its pid.
-_KEY: Final = re.compile(r'<?([^()<>"]+)\((?:"(.*)"|(-?[0-9]{1,19}))\)(?:\.[0-9]+>)?', re.DOTALL)
+# The most keys in a reply. They are described without a pause.
+_MAX_KEYS: Final = 1000
 
 
 async def handle_query(
@@ -76,26 +85,56 @@ async def handle_query(
                 raise ValueError("this program has no workflows")
             return json.dumps(await PROVIDERS.query_runs(subject, request, limit))
         case "process", str(name_or_pid), int(depth) if depth > 0:
-            process = find_process(cluster, name_or_pid)
-            if isinstance(process, str):
-                return json.dumps({"home": process})
-            if isinstance(process, KeyPid):
-                fields = dict(information(process))
-                return json.dumps({"process": fields, "stack": [], "shows_messages": False})
-            details = {
-                "process": dict(information(process), names=", ".join(names(process))),
-                "stack": stack(process, depth),
-                "memory": await Meter().measure(process),
-            }
-            return json.dumps({**details, "shows_messages": shows_values})
+            found = _find(cluster, name_or_pid)
+            if isinstance(found, str):
+                return json.dumps({"home": found})
+            if isinstance(found, Process):
+                return json.dumps(await _process_details(found, names, depth, shows_values))
+            details: dict[str, Any] = {"process": {}, "stack": [], "shows_messages": False}
+            if found.process is not None:
+                # The process of an entity lasts for only one turn, and gets no messages.
+                shows_messages = shows_values and found.pid is not None
+                details = await _process_details(found.process, names, depth, shows_messages)
+            elif found.pid is not None:
+                fields = {"pid": str(found.pid), "status": found.status, "label": found.name}
+                details["process"] = fields
+            return json.dumps(details | {"key": await key_details(found)})
+        case "keys", str(order), int(limit) if order in KEY_ORDERS and limit > 0:
+            return json.dumps(await top_keys(order, min(limit, _MAX_KEYS)))
+        case "state", str(name), int():
+            return json.dumps(state_details(name))
     raise ValueError("invalid query from meshc observe")
+
+
+async def _process_details(
+    process: Process, names: Callable[[Process], list[str]], depth: int, shows_messages: bool
+) -> dict[str, Any]:
+    return {
+        "process": dict(information(process), names=", ".join(names(process))),
+        "stack": stack(process, depth),
+        "memory": await Meter().measure(process),
+        "shows_messages": shows_messages,
+    }
 
 
 def find_process(cluster: Cluster, name_or_pid: str) -> Process | KeyPid | str:
     """Return the process with this name, key or pid, or the name of its node if that is another.
 
-    A blocked key has no process, so its pid is returned. Raises ValueError.
+    A dormant key gets its process. A blocked key has none, so its pid is returned. Raises
+    ValueError.
     """
+    found = _find(cluster, name_or_pid)
+    if not isinstance(found, Key):
+        return found
+    if found.pid is None:
+        reason = "an entity" if found.kind == "entity" else found.status
+        raise ValueError(f"{name_or_pid} is {reason}, so it has no process")
+    process = found.pid.resolve()
+    return process if isinstance(process, Process) else found.pid
+
+
+def _find(cluster: Cluster, name_or_pid: str) -> Process | Key | str:
+    """Return a process or a key, or the name of its node if that is another. Raises ValueError."""
     number = _PID.fullmatch(name_or_pid)
     # A name that looks like a pid must not hide that process. A bare number can be a name.
     is_pid = number is not None and not name_or_pid.isdigit()
@@ -110,28 +149,11 @@ def find_process(cluster: Cluster, name_or_pid: str) -> Process | KeyPid | str:
         process = PROCESSES.get(pid.number)
     if process is None and number:
         process = PROCESSES.get(int(number[1] or number[2]))
-    if process is None and (key := _find_key(name_or_pid)) is not None:
+    if process is None and (key := find_key(name_or_pid)) is not None:
         return key
     if process is None or not process.alive:
         raise ValueError(f"no such process {name_or_pid}")
     return process
-
-
-def _find_key(text: str) -> Process | KeyPid | str | None:
-    if KEY_ROUTER.value is None or (parts := _KEY.fullmatch(text)) is None:
-        return None
-    name, string, number = parts.groups()
-    is_pid = text.startswith("<")
-    if string is not None and not is_pid:
-        # Unlike a pid, a label has the escapes of a string literal.
-        with suppress(ValueError):
-            string = json.loads(f'"{string}"')
-    found = KEY_ROUTER.value.find(name, int(number) if string is None else string)
-    if not isinstance(found, KeyPid):
-        return found
-    if is_pid and str(found) != text:
-        return None
-    return KEY_ROUTER.value.process_of(found) or found
 
 
 def _full_name(cluster: Cluster, text: str) -> str:

@@ -32,6 +32,7 @@
     background_work  the processes and timers that still work for keys in a stop
     departure        the graceful stop
     metrics          the figures of a scrape
+    observation      the keys that `meshc observe` finds and ranks
     spans            the spans of calls, and the trace context of requests
     driver           the events of the node, and the progress of the rounds
     definition       the interface for generated code

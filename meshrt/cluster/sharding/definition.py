@@ -55,11 +55,13 @@ from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process, current
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.observe.providers import PROVIDERS
 from meshrt.process.observe.runtime_metrics import collector
 from meshrt.values import Panic
 from meshrt.values.collections.list import List
 from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
+lazy from meshrt.cluster.sharding.observation import ShardedKeys
 
 
 def program_driver() -> Driver:
@@ -77,6 +79,12 @@ def program_driver() -> Driver:
     return driver  # type: ignore[return-value]
 
 
+def _observed_keys() -> ShardedKeys | None:
+    driver = SHARDING.value
+    return ShardedKeys(list(driver.hosts.values())) if isinstance(driver, Driver) else None
+
+
+PROVIDERS.key_sources.append(_observed_keys)
 ON_NODE_START.append(lambda: program_driver() if SERVICES else None)
 collector(samples)
 

@@ -94,16 +94,6 @@ class KeyPids:
         blocked = [item for item in instances if isinstance(item, Blocked)]
         return [*blocked, *(item for item in instances if isinstance(item, Dormant))]
 
-    def find(self, name: str, key: str | int) -> KeyPid | str | None:
-        """Return the pid of a key of this node, or the name of another node that would have it."""
-        for stored_name, host in self._hosts.items():
-            if name in (host.sharded.name, stored_name.removeprefix("Main.")):
-                if (instance := host.region.running.get(key)) is not None:
-                    return host.pid_of(key, instance.id)
-                owner = self.node_of(host.pid_of(key, 0))
-                return owner if owner in self._router.connections else None
-        return None
-
     def prepare_to_terminate(self) -> None:
         """Create the processes of the keys that have a `terminate` block."""
         for host in self._hosts.values():

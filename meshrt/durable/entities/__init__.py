@@ -24,6 +24,7 @@
     backlog        the count of the stored messages
     metrics        the metrics of a member
     memory         the sizes of the active states
+    observation    the entities that `meshc observe` finds and ranks
     spans          the tracing of calls
     testing        `Entity.advance` and `Entity.restart`
 

@@ -49,6 +49,7 @@ from meshrt.system.settings import CONNECT, STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import NoStorePanic, Panic, StartupFailure
 from meshrt.values.preemption_marks import preemptible_passthrough
+lazy from meshrt.durable.entities.observation import EntityKeys
 lazy from meshrt.process.lazy_globals import evaluate_all
 
 TYPES: Final[dict[str, Behaviour]] = {}
@@ -375,6 +376,11 @@ async def _measure_memory(meter: Any) -> list[dict[str, Any]]:
     return await measure_entities(entities, meter)
 
 
+def _observed_keys() -> EntityKeys | None:
+    driver = running_driver()
+    return None if driver is None else EntityKeys(driver, TYPES)
+
+
 def _is_busy() -> bool:
     driver = running_driver()
     return driver is not None and driver.is_busy
@@ -466,4 +472,5 @@ REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _is_ready
 health.BUILT_IN["entity_peers"] = lambda: not is_isolated()
 PROVIDERS.measure_entities = _measure_memory
+PROVIDERS.key_sources.append(_observed_keys)
 scheduler.add_wait_check(_is_busy)

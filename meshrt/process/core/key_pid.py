@@ -52,12 +52,6 @@ class KeyRouter(Protocol):
     def without_process(self) -> Sequence[PassiveKey]:
         """Return this node's keys that have no process at the moment, the blocked ones first."""
 
-    def find(self, name: str, key: str | int, /) -> KeyPid | str | None:
-        """Return the pid of a key of this node, or the name of another node that would have it.
-
-        `name` is the service's name in the source or its stored name, without `Main.`.
-        """
-
     def prepare_to_terminate(self) -> None:
         """Create the processes of the keys that have a `terminate` block."""
 

@@ -1,4 +1,4 @@
-"""An on-demand sampling profiler that measures the CPU usage of each process.
+"""An on-demand sampling profiler that measures the CPU usage of each process and key.
 
 A CPU-time timer (`ITIMER_PROF`) samples the running process every 10 ms. There is no overhead while
 the program is idle or is not being observed. Sampling needs Python's main thread, which receives
@@ -9,6 +9,7 @@ import atexit
 import signal
 import threading
 from collections import deque
+from collections.abc import Callable, Hashable, Sequence
 from time import monotonic, process_time
 from types import FrameType
 from typing import Final
@@ -21,21 +22,26 @@ WINDOW: Final = 1.0
 
 _TICK: Final = 0.01
 
-# Sampling stops this many seconds after the last query.
-_IDLE_TIMEOUT: Final = 10.0
+IDLE_TIMEOUT: Final = 10.0
+"""The seconds after the last query at which sampling stops."""
 
-# Each sample is (time, running process, CPU time since the previous sample).
-_samples: Final[deque[tuple[float, Process, float]]] = deque()
+type AccountOf = Callable[[Process | None, FrameType | None], Hashable]
+"""A function of the running process and frame. It returns an account to charge, or None."""
+
+# Each sample is (time, account, CPU time since the previous tick).
+_samples: Final[deque[tuple[float, Hashable, float]]] = deque()
+_accounts_of: Sequence[AccountOf] = ()
 _queried_at = _started_at = _cpu_time = 0.0
 
 
-def shares() -> dict[Process, float] | None:
-    """Return the fraction of a CPU core that each active process used in the last second.
+def shares(accounts_of: Sequence[AccountOf]) -> dict[Hashable, float] | None:
+    """Return the fraction of a CPU core that each active account used in the last second.
 
-    The first call starts sampling. Returns None until there are enough samples, or if sampling is
-    not available.
+    Later samples count for the running process, and for the results of `accounts_of`. The first
+    call starts sampling. Returns None until there are enough samples, or if sampling is not
+    available.
     """
-    global _queried_at, _started_at, _cpu_time
+    global _accounts_of, _queried_at, _started_at, _cpu_time
     now = monotonic()
     if not _started_at:
         if not _is_timer_available():
@@ -44,13 +50,13 @@ def shares() -> dict[Process, float] | None:
         atexit.register(_stop)
         _started_at, _cpu_time = now, process_time()
         signal.setitimer(signal.ITIMER_PROF, _TICK, _TICK)
-    _queried_at = now
+    _queried_at, _accounts_of = now, accounts_of
     if now - _started_at < WINDOW / 2:
         return None
-    cpu_shares: dict[Process, float] = {}
-    for at, process, spent in list(_samples):
+    cpu_shares: dict[Hashable, float] = {}
+    for at, account, spent in list(_samples):
         if at > now - WINDOW:
-            cpu_shares[process] = cpu_shares.get(process, 0.0) + spent / WINDOW
+            cpu_shares[account] = cpu_shares.get(account, 0.0) + spent / WINDOW
     return cpu_shares
 
 
@@ -63,16 +69,18 @@ def _is_timer_available() -> bool:
     )
 
 
-def _on_tick(_number: int, _frame: FrameType | None) -> None:
+def _on_tick(_number: int, frame: FrameType | None) -> None:
     global _cpu_time
     now, before = monotonic(), _cpu_time
     _cpu_time = process_time()
-    process = scheduler.running
-    if process.__class__ is Process:
-        _samples.append((now, process, _cpu_time - before))
+    process = scheduler.running if scheduler.running.__class__ is Process else None
+    accounts = [process, *(account_of(process, frame) for account_of in _accounts_of)]
+    for account in dict.fromkeys(accounts):
+        if account is not None:
+            _samples.append((now, account, _cpu_time - before))
     while _samples and _samples[0][0] < now - WINDOW:
         _samples.popleft()
-    if now - _queried_at > _IDLE_TIMEOUT:
+    if now - _queried_at > IDLE_TIMEOUT:
         _stop()
 
 
@@ -81,9 +89,9 @@ def _stop() -> None:
 
     The handler stays installed, because an unhandled pending signal would terminate the program.
     """
-    global _started_at
+    global _accounts_of, _started_at
     if _started_at:
-        _started_at = 0.0
+        _started_at, _accounts_of = 0.0, ()
         signal.setitimer(signal.ITIMER_PROF, 0)
         _samples.clear()
         atexit.unregister(_stop)

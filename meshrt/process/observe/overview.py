@@ -8,7 +8,7 @@ very many of them stays responsive.
 from collections.abc import AsyncIterator, Callable, Container
 from heapq import nlargest
 from itertools import chain
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Any, Final
 
 from trio.lowlevel import checkpoint
@@ -20,7 +20,7 @@ from meshrt.process.core.key_pid import PassiveKey, passive_keys
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
-from meshrt.process.observe.cpu_sampler import shares
+from meshrt.process.observe.keys import Key, Shares, busy_keys, shares
 from meshrt.process.observe.memory import Meter
 from meshrt.process.observe.process_info import position, status
 from meshrt.process.observe.providers import PROVIDERS
@@ -37,7 +37,8 @@ async def processes(
     `time` is a fraction of a CPU core, or None if it has not been measured yet. `memory` is None
     unless it is the order. `unmeasured` counts the newest processes, for whose memory there was no
     time. `entities` has the memory of each entity type, and is empty for the other orders. `names`
-    returns the names of a process. The keys that have no process follow the processes.
+    returns the names of a process. The keys that have no process follow the processes. The order
+    `time` includes the busy entities.
     """
     meter = Meter()
     measure_entities = PROVIDERS.measure_entities if order == "memory" else None
@@ -74,6 +75,10 @@ async def processes(
                 "line": line,
             }
         )
+    busy = busy_keys(used, limit) if order == "time" and used is not None else ()
+    if rows := [_entity_row(key, used or {}) for key in busy if key.kind == "entity"]:
+        # An entity with short turns may have no sample, but is busier than an idle process.
+        listed = nlargest(limit, rows + listed, itemgetter("time"))
     passive = passive_keys()
     listed += [_key_row(key, used is not None) for key in passive[: limit - len(listed)]]
     return {
@@ -83,6 +88,23 @@ async def processes(
         "processes": listed,
         "entities": entities,
         "supervisors": _trees(supervisors, restarts, limit),
+    }
+
+
+def _entity_row(key: Key, used: Shares) -> dict[str, Any]:
+    _, file, line = position(key.process) if key.process else ("", "", 0)
+    return {
+        "pid": key.name,
+        "names": [],
+        "definition": key.definition,
+        "label": "entity",
+        "status": key.status,
+        "mailbox": key.queue,
+        "time": used.get(key.account, 0.0),
+        "restarts": 0,
+        "memory": None,
+        "file": file,
+        "line": line,
     }
 
 

@@ -1,4 +1,4 @@
-"""Value previews for crash reports: a bounded text, or only a name.
+"""Value previews for crash reports and observation: a bounded text, or only a name.
 
 A preview stops reading its value at the limit, so its cost does not depend on the value's size. A
 type's own `Debug` or `Display` takes precedence, because it may hide fields.
@@ -6,12 +6,15 @@ type's own `Debug` or `Display` takes precedence, because it may hide fields.
 
 from collections import deque
 from collections.abc import Iterable
+from itertools import chain, islice
 from typing import Any, Final
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.system_messages import content_of
 from meshrt.system.redaction import abbreviate, redact_url
 from meshrt.values import Atom, Variant
+from meshrt.values.collections.dict_versions import DictVersion
+from meshrt.values.containers import Container
 from meshrt.values.printer import Printer
 
 __mesh_preemptible__ = True
@@ -21,6 +24,11 @@ LIMIT: Final = 1000
 
 UNAVAILABLE = sentinel("UNAVAILABLE")
 """A stand-in for a value that optimized code no longer holds in its ordinary form."""
+
+# The limits of an outline: the characters of all and of a string, and the items of a collection.
+_OUTLINE_LIMIT, _STRING_LIMIT, _ITEM_LIMIT = 4000, 200, 10
+# The size up to which an outline may restore the order of a map or a set, which copies it.
+_REORDER_LIMIT: Final = 10_000
 
 _BEING_CHANGED: Final = "(being changed)"
 _TYPE_NAMES: Final = {"str": "String", "NoneType": "()"}
@@ -40,6 +48,47 @@ _PRINTER: Final = _PreviewPrinter("mesh_inspect", "mesh_display")
 def preview(values: Iterable[Any]) -> str:
     """Return `values`, separated by commas and cut at `LIMIT`. Raises what their `Debug` raises."""
     return _PRINTER.format(*map(content_of, values), limit=LIMIT)
+
+
+class _Omitted:
+    __slots__ = ("count",)
+
+    def __init__(self, count: int) -> None:
+        self.count = count
+
+
+class _OutlinePrinter(Printer):
+    def parts(self, value: Any, container: Container) -> Iterable[Any]:
+        if not container.item_size:
+            return container.parts(value)
+        count = len(value)
+        if count > _REORDER_LIMIT and isinstance(value, DictVersion) and not value.is_in_order:
+            return [_Omitted(count)]
+        first = islice(container.parts(value), _ITEM_LIMIT * container.item_size)
+        return chain(first, [_Omitted(count - _ITEM_LIMIT)] if count > _ITEM_LIMIT else ())
+
+    def format_with_impl(self, value: Any) -> str | None:
+        # The impl may exist to hide the fields.
+        cls = value.__class__
+        return f"{cls.mesh_name}(…)" if cls.mesh_inspect or cls.mesh_display else None
+
+    def format_opaque(self, value: Any) -> str:
+        if isinstance(value, _Omitted):
+            return f"… {value.count} more"
+        is_ours = isinstance(value, Pid) or str(type(value).__module__).startswith("meshrt.values.")
+        return super().format_opaque(value) if is_ours else f"<{type(value).__name__}>"
+
+    def redact(self, text: str) -> str:
+        return redact_url(abbreviate(text, _STRING_LIMIT))
+
+
+def outline(value: Any) -> str:
+    """Return the text of a value with the first items of each collection, at a bounded cost.
+
+    It runs no code of the program. A value with its own `Debug` or `Display` has only its name.
+    """
+    # The margin lets `abbreviate` recognize a secret that crosses the limit.
+    return abbreviate(_OutlinePrinter().format(value, limit=2 * _OUTLINE_LIMIT), _OUTLINE_LIMIT)
 
 
 def _is_being_changed(value: Any) -> bool:

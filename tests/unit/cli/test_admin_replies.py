@@ -122,7 +122,7 @@ def test_process_on_another_node_is_queried_there(monkeypatch: pytest.MonkeyPatc
     details = observe_client.query_process("till", "a", "cookie", 1)
     assert (details.node, details.memory, details.messages) == ("b", None, ("Ping",))
     replies["process", "b"] = {"home": "a"}
-    with pytest.raises(AdminRequestError, match="b sent an invalid reply: `process` is missing"):
+    with pytest.raises(AdminRequestError, match="till is moving between nodes"):
         observe_client.query_process("till", "a", "cookie", 1)
 
 

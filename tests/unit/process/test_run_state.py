@@ -65,7 +65,9 @@ PROCESS_WIDE = {
     "cluster.clients.client.background": {"_threads"},
     "cluster.clients.client.current": {"HOST_CLIENT"},
     # The state of threads, signal handlers, standard streams and debuggers.
-    "process.observe.cpu_sampler": {"_cpu_time", "_queried_at", "_samples", "_started_at"},
+    "process.observe.cpu_sampler": {
+        *("_accounts_of", "_cpu_time", "_queried_at", "_samples", "_started_at")
+    },
     "process.observe.interception": {"_debugging", "_observer"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},

@@ -9,7 +9,7 @@ import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
 import {banner} from "./health.js"
 import {http, routesQuery} from "./http_view.js"
-import {keys} from "./key_view.js"
+import {keys, rankingQuery} from "./key_view.js"
 import {leases} from "./lease_view.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
@@ -24,7 +24,7 @@ const LISTED_PER_SECOND = 20_000
 // A query about runs can read much of the store, so the next one waits for a multiple of its time.
 const RUNS_REST_MS = 1500
 const RUNS_REST_FACTOR = 10
-const ROUTES_REST_MS = 750
+const REST_MS = 750
 const COLORS = 8
 
 const main = document.querySelector("main")
@@ -76,7 +76,11 @@ async function poll() {
   query(order() === "memory" || polls++ % (seconds * 1000 / POLL_MS) ? null : "listing")
   const {took, repliedAt} = state.runs
   if (performance.now() - repliedAt > Math.max(RUNS_REST_MS, RUNS_REST_FACTOR * took)) query("runs")
-  if (performance.now() - state.routes.repliedAt > ROUTES_REST_MS) query("routes")
+  const hasRested = name => performance.now() - state[name].repliedAt > REST_MS
+  if (hasRested("routes")) query("routes")
+  if (hasRested("ranking") && order() !== "memory") query("ranking")
+  // The first lookup of a key only starts the measurement of its CPU usage.
+  if (hasRested("details") && state.details.data?.key?.time === null) query("details")
   render()
 }
 
@@ -85,15 +89,16 @@ function query(repeat) {
   if (state.connection !== "live") return
   const node = selectedNode()
   const wanted = node && ["processes", "supervisors"].includes(currentView())
+  const process = node && (wanted || currentView() === "keys") && route().process
   // A pid means another process on another node, so the default node must not change later.
-  if (wanted && !route().node) history.replaceState(null, "", link({node: node.name}))
-  const {process} = route()
+  if ((wanted || process) && !route().node) history.replaceState(null, "", link({node: node.name}))
   const reader = currentView() === "workflows" && workflowNode()
   const paths = {
     runs: reader && workflowQuery(reader),
     routes: currentView() === "http" && routesQuery(),
     listing: wanted && `processes?${new URLSearchParams({node: node.name, by: order()})}`,
-    details: wanted && process && `process?${new URLSearchParams({node: node.name, process})}`,
+    ranking: currentView() === "keys" && rankingQuery(),
+    details: process && `process?${new URLSearchParams({node: node.name, process})}`,
   }
   for (const [name, path] of Object.entries(paths)) {
     if (state[name].path !== path) state[name] = {path}

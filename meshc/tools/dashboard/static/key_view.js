@@ -1,12 +1,14 @@
-// The view of sharded services: the keys on each node, and the moves in progress.
+// The view of keys: the busiest and the largest ones, and the placement and the moves of sharded services.
 
 import {chart} from "./charts.js"
 import {nodeName} from "./cluster_views.js"
-import {card, empty, html, svg, table} from "./dom.js"
+import {card, html, svg, table} from "./dom.js"
 import {FIGURES, series, sum} from "./figures.js"
-import {number, percent, plural, printable, seconds, shortName} from "./format.js"
+import {number, percent, plural, printable, rate, seconds, shortName} from "./format.js"
 import {awaitedNodes} from "./health.js"
-import {state} from "./state.js"
+import {keySize} from "./key_details.js"
+import {details, processLink} from "./node_views.js"
+import {link, route, state} from "./state.js"
 
 const total = entries => sum(entries.map(({value}) => value))
 
@@ -98,10 +100,41 @@ function stalledRound() {
   ], stalled, node => node.name))
 }
 
+const bySize = () => route().by === "memory"
+
+export const rankingQuery = () => `keys?by=${bySize() ? "memory" : "time"}`
+
+function ranking() {
+  const {data, error} = state.ranking, note = text => html("p.muted", text)
+  const down = state.nodes.filter(node => node.state === "down").map(node => [node.name, node.error])
+  const missing = Object.entries({...Object.fromEntries(down), ...data?.errors})
+  return card(bySize() ? "Largest keys" : "Busiest keys", "Entities and sharded services, on all nodes",
+    missing.map(([name, reason]) => note(["Without the keys of ", member(name), `: ${printable(reason, 300)}`])),
+    data?.unmeasured > 0 && note(`The measurement reached its time limit and skipped ${plural(data.unmeasured, "sharded key")}.`),
+    error ? note(error.message) : data?.keys.length ? table([
+      ["Key", key => processLink(key.name, key.node), "wrap"],
+      ["Node", key => member(key.node)],
+      ["Status", key => key.status, "muted.wide"],
+      ["CPU", key => percent(key.time), "number"],
+      ["Turns", key => rate(key.turns), "number.wide"],
+      ["Queue", key => number(key.queue), "number.wide"],
+      ["Size", keySize, "number"],
+    ], data.keys, key => `${key.node} ${key.name}`)
+    : note(data && bySize() ? "No key is in memory." : data?.has_times ? "No key is busy." : "Measuring…"))
+}
+
 export function keys() {
+  const choice = (title, by) => html("a", {href: link({by}), "aria-current": bySize() === Boolean(by)}, title)
+  const search = html("form", {role: "search"},
+    html("input", {type: "search", value: state.filter, placeholder: 'Room("red")', "aria-label": "Enter a key to open it"}),
+    bySize() && html("button.button", {type: "button", "data-reload": "ranking"}, state.ranking.pending ? "Measuring…" : "Measure again"))
+  return [html("div.toolbar", html("div.choices", choice("Busiest", null), choice("Largest", "memory")), search),
+    html(`div.${route().process ? "split" : ""}`, html("div.stack", ranking(), shardedServices()), route().process && details())]
+}
+
+function shardedServices() {
   const rows = state.nodes.flatMap(rowsOf)
-  if (!rows.length) return empty("No sharded services", "No running node has a service marked ", html("code", "@sharded"), ".")
-  return [
+  return rows.length > 0 && [
     html("div.grid.entities.keys", [...Map.groupBy(rows, row => row.definition)].map(service)),
     html("div.grid", moves(rows), hosts(), stalledRound()),
     html("div.grid", [FIGURES.keys, FIGURES.keyMoves, FIGURES.keyRequests].map(figure => chart(figure, state.nodes, state.time, 60))),

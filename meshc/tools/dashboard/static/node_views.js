@@ -2,12 +2,13 @@
 
 import {shortPath} from "./cluster_views.js"
 import {card, dot, empty, html, table} from "./dom.js"
+import {keyFields, keyState} from "./key_details.js"
 import {bytes, number, percent, plural, printable} from "./format.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 
 export const order = () => route().by || "mailbox"
 
-const processLink = (pid, node = route().node) =>
+export const processLink = (pid, node = route().node) =>
   html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, printable(pid, 80))
 const position = ({file, line}) => file && html("span", {title: file}, `${shortPath(file)}:${line}`)
 
@@ -82,42 +83,48 @@ function entityMemory(types) {
   ], types, ({type}) => type))
 }
 
-function details() {
+export function details() {
   const {data, error, pending} = state.details
   const missing = error?.status === 404
   const field = (name, value) => value && [html("dt", name), html("dd", value)]
   // A monitor's target can also be a key, such as `Room("red")`, and the pid of a key can contain spaces.
   const pids = list => list && list.split(/(<[^<>\s]+>|<[^<>\s"]+\(".*?"\)\.\d+>)/).map((part, at) => at % 2 ? processLink(part, data.node) : printable(part, 1000))
-  const content = ({process, memory, stack, messages}) => [
+  const entity = ({key, state, stack}) => [
+    html("dl.fields", field("Node", data.node), keyFields(key, field)), keyState(key, state), stack.length > 0 && stackTrace(stack)]
+  const content = ({process, memory, stack, messages, key, state}) => [
     html("dl.fields",
       // A global name can lead to another node.
-      field("Node", data.node !== route().node && data.node),
-      field("Pid", printable(process.pid ?? "", 1000)), field("Names", printable(process.names ?? "", 1000)), field("Status", process.status),
-      field("Mailbox", process.mailbox && plural(+process.mailbox, "message")),
+      field("Node", (key || data.node !== route().node) && data.node),
+      key ? keyFields(key, field) : [field("Names", printable(process.names ?? "", 1000)), field("Status", process.status)],
+      field("Pid", printable(process.pid ?? "", 1000)),
+      field("Mailbox", !key && process.mailbox && plural(+process.mailbox, "message")),
       field("Mailbox limit", process.limit !== "none" && process.limit),
       field("Dropped", process.dropped !== "0" && process.dropped),
-      field("State size", memory && `about ${bytes(memory.state)}`),
+      field("State size", !key && memory && `about ${bytes(memory.state)}`),
       field("Mailbox size", memory && `about ${bytes(memory.mailbox)}`),
       field("Links", pids(process.links)), field("Monitors", pids(process.monitors)),
       field("Monitored by", pids(process.watchers))),
-    process.status === "blocked" ? html("p.muted", "This key has no process, because the running build cannot read its state.") : activity(stack, messages),
+    process.status === "blocked" ? html("p.muted", "This key has no process, because the running build cannot read its state.")
+      : [key && keyState(key, state), (!key || memory) && [stackTrace(stack), latest(messages)]],
   ]
-  const activity = (stack, messages) => [
+  const stackTrace = stack => [
     html("h3", "Stack trace"),
     stack.length ? html("ol.frames", stack.map(frame => html("li", html("b", frame.function), position(frame))))
       : html("p.muted", "The process is not inside a Mesh function."),
+  ]
+  const latest = messages => [
     html("h3", "Latest messages"),
     messages?.length ? html("pre", messages.join("\n")) : html("p.muted", messages
       ? "None yet. Recording has just started, so refresh in a moment."
       : "Messages are shown only for a node that runs with MESH_REPL=allow."),
   ]
   return html("aside.card", {"aria-label": "Process details", tabindex: -1},
-    html("div.heading", html("h2", missing ? "No such process" : data?.process.function || data?.process.label || route().process), html("span.actions",
+    html("div.heading", html("h2", missing ? "No such process" : printable(data?.key?.name || data?.process.function || data?.process.label || route().process, 200)), html("span.actions",
       html("button.button", {type: "button", "data-reload": "details"}, pending ? "Loading…" : "Refresh"),
       html("a.button", {href: link({process: null})}, "Close"))),
-    missing ? html("p.muted", `${selectedNode().label} has no process with the pid or name `,
+    missing ? html("p.muted", `${selectedNode().label} finds no process or key with the pid or name `,
       html("code", printable(route().process, 80)), ". It may have exited, and a restarted process has a new pid.")
-    : error ? html("p", error.message) : data && content(data))
+    : error ? html("p", error.message) : data && (data.key?.kind === "entity" ? entity : content)(data))
 }
 
 export const supervisors = () => nodeView(null, data => data.supervisors.length

@@ -12,6 +12,7 @@ export const state = {
   details: {},
   runs: {},
   routes: {},
+  ranking: {},
 }
 
 export const route = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
