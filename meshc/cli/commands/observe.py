@@ -245,7 +245,8 @@ def process_lines(details: ProcessDetails) -> list[str]:
         fields |= {name: value for name, value in details.process.items() if value}
     if details.memory and not is_entity:
         fields["state size"], fields["mailbox size"] = _sizes(details.memory)
-    lines = table([(f"{name}:", value) for name, value in fields.items()])
+    repeated = ("mailbox", "names", "label", "state size") if details.key else ()
+    lines = table([(f"{name}:", value) for name, value in fields.items() if name not in repeated])
     if details.stack:
         lines.append("stack:")
         lines += [f"  in {at.function} at {at.file}:{at.line}" for at in details.stack]

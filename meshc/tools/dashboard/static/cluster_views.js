@@ -160,6 +160,7 @@ export function entities() {
   const figures = [FIGURES.entities, FIGURES.commits, FIGURES.backlog, FIGURES.backlogAge, FIGURES.commitAge, FIGURES.storeErrors]
   return [
     html("div.grid.entities", types),
+    html("p", html("a", {href: viewLink("keys")}, "Find the busiest and the largest entities")),
     html("div.grid", figures.filter(hasData).map(figure => chart(figure, state.nodes, state.time, 60))),
   ]
 }
