@@ -11,7 +11,7 @@ from meshc.cli import main
 from meshc.cli.entities import paged_state
 from meshc.tools.values.term_text import term_text
 from meshrt.cluster.terms.codec import LIST, MAP
-from meshrt.durable.entities.pages.terms import REFERENCE, Extent, page_row, root_row
+from meshrt.durable.entities.pages.terms import REFERENCE, Extent, array_of, page_row, root_row
 from meshrt.durable.store.bulk.transaction import Transaction
 from meshrt.durable.store.checksums import journal_row
 from meshrt.durable.store.interface import PAGES, encode_key
@@ -204,8 +204,8 @@ def test_abbreviation_marks_only_the_collections_that_continue() -> None:
         return msgpack.packb({REFERENCE: [kind, first]})
 
     pages = {
-        1: page_row("", 9, [b"\x01", reference(LIST, 2), b"\x02", reference(LIST, 3)]),
-        2: page_row("", 0, [b"\x07", b"\x08"]),
+        1: page_row("", 9, array_of([b"\x01", reference(LIST, 2), b"\x02", reference(LIST, 3)])),
+        2: page_row("", 0, array_of([b"\x07", b"\x08"])),
         4: b"\x01",
     }
     root = root_row(Extent(4, 100), reference(MAP, 1))

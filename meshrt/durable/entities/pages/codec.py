@@ -20,6 +20,7 @@ from meshrt.cluster.terms.codec import (
 from meshrt.cluster.terms.stored import StoredTermCodec, decode_term
 from meshrt.durable.entities.pages.raw import RawCollection, RawRecord
 from meshrt.durable.entities.pages.terms import PAGE, REFERENCE, ROOT, Reference
+from meshrt.values.collections.custom_keys import KeyHandle
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.queue import Queue
@@ -31,19 +32,20 @@ KINDS: Final[dict[type, int]] = {List: LIST, Map: MAP, Set: SET, Queue: QUEUE}
 """The tag of each collection that can have pages."""
 
 PAGE_BYTES: Final = 1280
-"""The bytes at which a page is closed. It can grow by half before it is split."""
+"""The bytes at which a page is closed."""
 
 ITEM_BYTES: Final = 8
 """The bytes that an item takes at least when a page is filled."""
 
 PAGE_ITEMS: Final = PAGE_BYTES // ITEM_BYTES
 
+GROWTH: Final = 1.5
+"""The factor by which a page can grow before it is split."""
+
 SMALL_BYTES: Final = 8192
 """The size up to which a state has no pages, unless it has more than `_SMALL_ITEMS` items."""
 
 _SMALL_ITEMS: Final = 2048
-
-_NUMBERS: Final = (int, float, bool)
 
 
 class _NoRoom(Exception):
@@ -63,6 +65,7 @@ class _PageCodec(StoredTermCodec):
         )
         self.register_encoder(RawRecord, lambda raw: raw.with_parts(*raw.parts()).entries)
         self.register_encoder(ExtendedConstructor, lambda fields: self.unknown_entries(fields.data))
+        self.register_encoder(KeyHandle, lambda token: self._encode_other(token.key))
         self.register_encoder(Reference, lambda value: {REFERENCE: [value.kind, value.first]})
         self.register_decoder(REFERENCE, lambda pairs: Reference(*pairs[0][1]))
         self.register_decoder(ROOT, lambda pairs: pairs[1][1])
@@ -104,10 +107,19 @@ def encode_undivided(value: object) -> bytes | None:
 
     Return None for any other value, whose collections may need pages.
     """
-    if type(value) in _NUMBERS:
-        return _ENCODER.pack_raw(value)
     data = _encode_item(value, PAGE_ITEMS)
     return data if data and (len(data) <= PAGE_BYTES or _ENCODER.room == PAGE_ITEMS) else None
+
+
+def encode_page(parts: list[object], count: int) -> bytes | None:
+    """Serialize the parts of `count` items as an array, if they fit into one grown page.
+
+    Raises `Unsendable`.
+    """
+    if count > GROWTH * PAGE_ITEMS:
+        return None
+    data = _encode_item(parts, PAGE_BYTES)
+    return data if data and len(data) <= GROWTH * PAGE_BYTES else None
 
 
 def encode_whole(value: object) -> bytes:

@@ -170,10 +170,11 @@ def test_edit_above_the_limit_gets_the_size_and_changes_nothing(low_limit):
     assert rows.decoded() == state.append("new")
 
 
-def test_plan_stops_at_the_limit_and_estimates_the_size(low_limit):
+@pytest.mark.parametrize("inner", [10, 500, 100_000])
+def test_plan_stops_at_the_limit_and_estimates_the_size(inner, low_limit):
     rows = PagedRows(0)
-    with pytest.raises(Panic, match=r"would have about 10\d{9} bytes"):
-        rows.plan(List.adopt([texts(10_000)] * 10_000))
+    with pytest.raises(Panic, match=r"would have about 10\d{7} bytes"):
+        rows.plan(List.adopt([texts(inner)] * (1_000_000 // inner)))
     assert rows.steps < 10
 
 
@@ -232,7 +233,7 @@ def test_deep_value_is_stored_if_it_can_be_read():
         (lambda pages: pages.pop(3), "page 3 is missing or damaged"),
         (lambda pages: pages.update({99: pages[3]}), "page 99 belongs to no collection"),
         (lambda pages: pages.update({3: pages[1]}), "page 2 is missing or damaged"),
-        (lambda pages: pages.update({3: page_row("", 4, [])}), "page 3 is malformed"),
+        (lambda pages: pages.update({3: page_row("", 4, b"\x90")}), "page 3 is malformed"),
         (lambda pages: pages.update({3: b"\1"}), "page 3 is malformed"),
     ],
 )
