@@ -146,7 +146,8 @@ def test_edit_with_a_subscriber_costs_the_same_in_a_large_state(tmp_path, attrib
         for index, (name, (body, fields)) in enumerate(CASES.items(), 1)
     ]
     source = SERVICE.replace("HANDLERS", "".join(HANDLERS.format(**case) for case in cases))
-    steps = "".join(STEPS.format(**case) for case in cases)
+    # The first commit stores the whole state, which is too slow to trace.
+    steps = "\n    Room.edit1(size, 0)" + "".join(STEPS.format(**case) for case in cases)
     source += f"\nfn main() do\n  for size in [{SMALL}, {LARGE}] do{steps}  end\n  ()\nend\n"
     done = run(tmp_path, attribute, source)
     assert done.returncode == 0, done.stderr
@@ -161,4 +162,93 @@ def test_edit_with_a_subscriber_costs_the_same_in_a_large_state(tmp_path, attrib
         # One pass over the large collection would take 100,000 events or 800 kB.
         assert 0 < large_events < 1.5 * events + 3000, name
         assert large_allocated < allocated + 100_000, name
-    print(done.stdout)
+
+
+HISTORY = """
+@python("memory.hurry", :here) fn hurry()
+@python("memory.messages", :here) fn messages() -> Int
+
+struct Message do
+  text :: String
+end
+
+@ATTRIBUTE service Room do
+  fn init(size :: Int) = for n in 0..size do Message { text: "${n}" } end
+
+  call Post(text :: String) :: () do |log|
+    (log.append(Message { text }), ())
+  end
+
+  watch Latest() :: List<Message> do |log|
+    log.drop(log.length() - 200)
+  end
+
+  watch Copies() :: List<List<Message>> do |log|
+    List.repeat(log, 1000 * (log.length() - 1000))
+  end
+end
+
+fn show() do
+  receive do
+    text -> println(text)
+  after 60000 -> panic("no value")
+  end
+end
+
+fn await_release(attempts :: Int) -> () do
+  if messages() > 500 and attempts > 0 do
+    Timer.sleep(50)
+    await_release(attempts - 1)
+  end
+end
+"""
+
+MEMORY = """import gc
+from meshrt.cluster.watches import projections
+from meshrt.durable.entities.rules import cache
+
+def hurry():
+    cache._IDLE_TIME, projections.SWEEP_INTERVAL = 0.0, 0.05
+
+def messages():
+    gc.collect()
+    return sum(type(value).__name__ == "Message" for value in gc.get_objects())
+"""
+
+
+def test_subscription_does_not_keep_the_state_of_a_passivated_entity(tmp_path):
+    write_files(tmp_path, {"memory.py": MEMORY})
+    main = """
+fn main() do
+  hurry()
+  Room.post(2000, "first")
+  Watch.subscribe(Room.latest(2000), fn log -> log.last().text end)
+  show()
+  await_release(300)
+  println("${messages()}")
+  Room.post(2000, "second")
+  show()
+end
+"""
+    done = run(tmp_path, "entity", HISTORY + main)
+    assert done.stdout.split() == ["first", "200", "second"], done.stderr
+
+
+@pytest.mark.parametrize("size", [1000, 1001], ids=["by a change", "at first"])
+def test_value_far_above_the_limit_fails_without_being_serialized(tmp_path, size):
+    write_files(tmp_path, {"memory.py": MEMORY})
+    main = f"""
+fn main() do
+  Watch.subscribe(Room.copies({size}), fn _ -> "value" end)
+  show()
+  Room.post({size}, "x")
+  show()
+end
+"""
+    # Only a serialization would find the exact size.
+    done = run(tmp_path, "sharded", HISTORY.replace('"${n}"', '"${n}".repeat(30)') + main)
+    assert done.returncode == 1
+    assert (
+        "the value of Room.copies would take more than the limit of 4194304 bytes. "
+        "Let the watch return a part of the state"
+    ) in done.stderr

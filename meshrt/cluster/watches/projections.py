@@ -167,10 +167,11 @@ class _Projection:
 def _serialize(definition: Definition, value: object) -> bytes:
     """Serialize the value of a watch. Raises `Panic`."""
     description = f"the value of {definition.title}"
-    data = None if _is_far_too_large(value) else serialize(value, description, INT_MAX)
-    if data is None or len(data) > MAX_VALUE:
-        size = f"more than {MAX_VALUE}" if data is None else len(data)
-        text = f"{description} would take {size} bytes, but the limit is {MAX_VALUE}"
+    if _is_far_too_large(value):
+        raise Panic(f"{description} would take more than the limit of {MAX_VALUE} bytes. {_REMEDY}")
+    data = serialize(value, description, INT_MAX)
+    if len(data) > MAX_VALUE:
+        text = f"{description} would take {len(data)} bytes, but the limit is {MAX_VALUE}"
         raise Panic(f"{text}. {_REMEDY}")
     return data
 
