@@ -53,6 +53,8 @@ class Archive(RecordingCluster):
         def have_edited() -> bool:
             calls = list(self.history.calls.values())[first:]
             clients = [call.client for call in calls if call.ended]
+            failed = [call for call in self.history.calls.values() if call.error]
+            assert not failed, f"{failed[0]}\n{describe_all()}"
             return all(clients.count(node.client) >= 10 for node in self.nodes)
 
         wait_until(have_edited, "the clients edit", _PATIENCE, 0.2)
