@@ -18,6 +18,7 @@ inbox, scanner  delivery of stored casts and timers, and the search for them
 holds           the casts that wait behind one that has failed
 quarantine      isolation of poison messages
 replies         deduplication of retries
+known_ids       the filter that saves the read for a new `id:`
 client_floors   the acknowledgements of clients
 request_digest  comparison of requests with the same `id:`
 membership      the view of the members, and failure detection

@@ -98,6 +98,17 @@ async def check_purge_deletes_only_expired_requests_and_old_tombstones(nodes: No
     expect(found, [(b"renewed",), (b"valid",)])
 
 
+async def check_request_ids_lists_the_ids_of_one_entity_in_order(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    ids = [b"", b"a", b"expired", b"retained", b"\xff"]
+    rows = [request(id)._replace(expiry=NEVER if id == b"retained" else 0) for id in ids[::-1]]
+    foreign = [request(b"b")._replace(key=b"l"), request(b"c")._replace(type="Other")]
+    await node.apply(requests=[*rows, *foreign])
+    await expire(node.store, b"expired")
+    for after, limit, expected in (None, 2, ids[:2]), (b"", 9, ids[1:]), (b"\xff", 9, []):
+        expect(await node.store.request_ids(("Cart", b"k"), after, limit), expected)
+
+
 async def check_purge_deletes_the_tombstones_of_an_earlier_life(nodes: Nodes) -> None:
     former = await nodes.join(1)
     former.member = former.member._replace(age=10**9)

@@ -128,6 +128,7 @@ async def costs(node: Node) -> dict[str, list[int]]:
                 store.stalled_casts, [Channel("Cart", SHARD, key, s) for s in (b"k", b"z")], 2
             ),
             "load": partial(store.load, [("Cart", key)], [("Cart", key, b"id")]),
+            "request ids": partial(store.request_ids, ("Cart", key), None, 2),
             "missing": partial(store.missing_messages, references([cast])),
             "write": partial(node.commit, states=[state(key)], requests=[request(key)]),
             "crashes": partial(node.commit, crashes=[(cast.id, 1)]),
