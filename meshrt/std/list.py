@@ -137,11 +137,16 @@ def nth(items: List, index: int) -> Any:
 def reverse(items: List) -> List:
     """Return the elements in reverse order.
 
-    Cost: O(n).
+    Cost: O(n), or O(k) if `take(k)` follows directly.
 
     Example: List.reverse([1, 2, 3])  # => [3, 2, 1]
     """
     return List.adopt(items.to_python()[::-1])
+
+
+def take_reversed(items: List, count: int) -> List:
+    """Implement `items.reverse().take(count)` without reading the other elements."""
+    return reverse(items.drop(len(items) - max(count, 0)))
 
 
 @mesh("List.map", "(List<T>, (T) -> U) -> List<U>")

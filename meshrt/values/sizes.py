@@ -28,7 +28,7 @@ def seems_to_exceed(value: object, limit: int) -> bool:
 
 def _count(value: object, limit: int, sample: int | None) -> float:
     size = 0.0
-    # Each part stands for `weight` parts of the value.
+    # Each part represents `weight` parts of the value.
     pending: list[tuple[Iterator[Any], float]] = [(iter((value,)), 1.0)]
     while pending and size <= limit:
         parts, weight = pending[-1]

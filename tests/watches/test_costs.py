@@ -18,6 +18,7 @@ CASES = {
     "slice": ("s.log.slice(s.log.length() - 50, s.log.length())", "log: s.log.append(n)"),
     "mapped": ("s.log.drop(s.log.length() - 50).map(fn x -> x + 1 end)", "log: s.log.append(n)"),
     "reversed": ("s.log.drop(s.log.length() - 50).reverse()", "log: s.log.append(n)"),
+    "newest": ("s.log.reverse().take(50)", "log: s.log.append(n)"),
     "take": ("s.log.take(50)", "log: n :: s.log"),
     "last": ("s.log.last()", "log: s.log.append(n)"),
     "append": ("s.log", "log: s.log.append(n)"),

@@ -3,7 +3,7 @@
 import ast
 
 from meshc.lower.core import Lowerer
-from meshc.lower.pyast.facts import Method
+from meshc.lower.pyast.facts import Method, Operation
 from meshc.lower.pyast.native_types import is_plain_key, is_plain_type
 from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, only_item
@@ -62,6 +62,8 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             from_codes = f.module.names.imports["meshrt.std.string", "from_codes"]
             other = py.call(from_codes, [f.adopt_list(py.list_([code]))])
             return py.choose(is_scalar, py.call("chr", [code]), other)
+        case "List.take", [items, count] if original := _reversed_list(items):
+            return py.call(f.runtime("meshrt.std.list", "take_reversed"), [original, count])
         case "List.head" | "List.last", [items] if _is_split(as_python(items)):
             return py.subscript(as_python(items), py.constant(0 if name == "List.head" else -1))
     return None
@@ -70,6 +72,17 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
 def _item(f: Lowerer, items: ast.expr) -> Type | None:
     type_ = f.type_of(items)
     return type_.args[0] if isinstance(type_, TCon) and type_.args else None
+
+
+def _reversed_list(items: ast.expr) -> ast.expr | None:
+    """Return the argument if `items` is an inlined call of `List.reverse`."""
+    match as_python(items):
+        case ast.Subscript(
+            ast.Call(Operation(original, "to_python")),
+            ast.Slice(None, None, ast.Constant(-1) | ast.UnaryOp(ast.USub(), ast.Constant(1))),
+        ):
+            return original
+    return None
 
 
 def _is_split(items: ast.expr) -> bool:
