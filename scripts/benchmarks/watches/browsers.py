@@ -95,7 +95,11 @@ class Watcher:
 
     def wait(self) -> None:
         """Wait until a patch has arrived."""
+        deadline = monotonic() + _TIMEOUT
         while not self._patches:
+            # Heartbeats keep the socket from timing out.
+            if monotonic() > deadline:
+                raise Failed("a watcher has received no patch")
             self.read()
 
     def apply(self) -> int:
@@ -127,10 +131,13 @@ class Board:
 
     def join(self, count: int) -> None:
         """Connect watchers, and wait until each has all cards and all names."""
-        for _ in range(count):
-            name = f"user-{self._random.randrange(10**6)}"
-            self.watchers.append(Watcher(self._port, self._room, name))
-            self.watchers[-1].wait()
+        # On a busy machine, the first watchers must answer pings before the last has joined.
+        with closing(Crowd()) as crowd:
+            for _ in range(count):
+                name = f"user-{self._random.randrange(10**6)}"
+                self.watchers.append(Watcher(self._port, self._room, name))
+                self.watchers[-1].wait()
+                crowd.add(self.watchers[-1:])
         for watcher in self.watchers:
             while len(watcher.page["names"]) < len(self.watchers):
                 watcher.wait()
