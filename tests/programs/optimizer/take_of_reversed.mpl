@@ -5,6 +5,8 @@ fn noisy(label :: String, n :: Int) -> Int do
   n
 end
 
+fn pair(first :: Int) = [first, 2]
+
 fn newest(items :: List<Int>, count :: Int) = items.reverse().take(count)
 
 fn grow(items :: List<Int>, left :: Int) -> List<Int> do
@@ -20,7 +22,7 @@ fn main() do
   for count in [-9223372036854775807, -1, 0, 2, 3, 4, 9223372036854775807] do
     println("${newest([1, 2, 3], count)} ${newest([], count)}")
   end
-  println("${[noisy("list", 1), 2].reverse().take(noisy("count", 1))}")
+  println("${pair(noisy("list", 1)).reverse().take(noisy("count", 1))}")
   println("${grow([1, 1], 8)}")
   let original = (0..5).to_list()
   let all = original.reverse().take(9)
