@@ -624,18 +624,6 @@ def without_unknown_fields(data: bytes) -> bytes:
     return _replace_unknown_fields(data, lambda name, fields: {}) if EXTENDED_CLASSES else data
 
 
-def unknown_fields_in(data: bytes) -> set[tuple[str, str]]:
-    """Return the unknown fields of a well-formed term, in the form of `RETIRED_FIELDS`."""
-    unknown_fields: set[tuple[str, str]] = set()
-
-    def collect(name: str, fields: dict[str, Any]) -> dict[Any, Any]:
-        unknown_fields.update((name, key) for key in fields)
-        return {}
-
-    _replace_unknown_fields(data, collect)
-    return unknown_fields
-
-
 def unknown_keys_of(value: Struct) -> list[str]:
     """Return the keys of the unknown fields of a struct value."""
     is_extended = type(value) is not value.__class__

@@ -17,12 +17,13 @@ from meshrt.cluster.terms.codec import (
     TermCodec,
     UnknownType,
     Unsendable,
-    unknown_fields_in,
+    unknown_keys_of,
 )
 from meshrt.cluster.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import TYPES, Struct
+from meshrt.values.containers import container_of
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.values.preemption_marks import preemptible, preemptible_passthrough
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
 TOO_LARGE_REMEDY: Final = "Keep large data in a file or an object store, and pass on only its name"
@@ -134,12 +135,18 @@ def serialize(value: object, description: str, limit: int) -> bytes:
     return data
 
 
+@preemptible
 def unknown_fields_of(value: object) -> set[tuple[str, str]]:
-    """Return the struct and the key of each unknown field that `value` would be stored with."""
-    try:
-        return unknown_fields_in(encode_state(value)) if EXTENDED_CLASSES else set()
-    except Unsendable:
-        return set()
+    """Return the struct and the key of each unknown field in `value`, as in `RETIRED_FIELDS`."""
+    fields: set[tuple[str, str]] = set()
+    pending = [value] if EXTENDED_CLASSES else []
+    while pending:
+        part = pending.pop()
+        if isinstance(part, Struct):
+            fields.update([(part.mesh_type, key) for key in unknown_keys_of(part)])
+        if container := container_of(type(part)):
+            pending += container.parts(part)
+    return fields
 
 
 def _split_struct(data: bytes) -> tuple[type[Struct], dict[Any, bytes]] | None:

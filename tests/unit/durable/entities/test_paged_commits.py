@@ -107,6 +107,13 @@ def commits(node):
     return found
 
 
+def test_commit_of_an_edit_has_only_the_changed_pages(node):
+    assert ask(node, "fill", 5000) == OK
+    found = commits(node)
+    assert ask(node, "edit", 1) == OK
+    assert 0 < sum(len(commit.pages) for commit in found) < 8
+
+
 def test_state_that_becomes_small_gets_a_plain_row_again(cluster, node):
     assert pages(cluster)
     for count in (75, 70):

@@ -99,6 +99,13 @@ def test_nested_list_keeps_its_pages_when_its_item_moves():
     assert rows.store(List.adopt(state[::-1])) == 1
 
 
+def test_pages_of_a_removed_item_are_deleted():
+    rows = PagedRows(state := Map({key: texts(200) for key in "abc"}))
+    rows.store(state.delete("b"))
+    assert len(rows.dropped) > 10
+    assert rows.decoded() == state.delete("b")
+
+
 def test_pages_of_a_shrinking_collection_are_merged():
     rows = PagedRows(state := table())
     for key in range(COUNT):
@@ -120,6 +127,13 @@ def test_large_change_pauses_and_a_small_one_does_not():
     assert rows.steps > 4
     rows.store(state.append("new"))
     assert rows.steps == 1
+
+
+def test_failure_of_an_abandoned_plan_is_ignored():
+    rows = PagedRows(state := texts(100))
+    rows.layout.advance(texts(20_000).append("\ud800"))
+    assert rows.layout.is_planning
+    assert rows.store(state) == 0
 
 
 def test_cleared_layout_uses_new_ids():
