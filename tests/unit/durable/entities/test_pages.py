@@ -107,13 +107,10 @@ def test_pages_of_a_removed_item_are_deleted():
 
 
 def test_pages_of_a_shrinking_collection_are_merged():
-    rows = PagedRows(state := table())
-    for key in range(COUNT):
-        if key % 20:
-            state = state.delete(key)
-        if key % 50 == 0:
-            rows.store(state)
-    rows.store(state)
+    rows = PagedRows(state := Map({number: text(number) for number in range(500)}))
+    for key in range(500):
+        if key % 12:
+            rows.store(state := state.delete(key))
     assert sum(map(len, rows.pages.values())) / len(rows.pages) > PAGE_BYTES / 4
 
 
