@@ -145,7 +145,7 @@ class Filter(NamedTuple):
             after=self.after,
             content=self.error,
             tags=self.tags,
-            failed=flags.pop() if len(flags) == 1 and COMPLETED in statuses else None,
+            failed=(True in flags) if len(flags) == 1 and COMPLETED in statuses else None,
         )
 
     def split(self) -> list[Filter]:
