@@ -18,6 +18,9 @@ import pytest
 RUNTIME = Path(__file__).parents[2] / "meshrt"
 
 ALLOWED = {
+    "durable/entities/pages/edits.py: id(parts[at])": "the key of a dict that is never iterated",
+    "durable/entities/pages/plan.py: id(first_part)": "the key of a dict",
+    "values/collections/dict_versions.py: once_absent": "only counted",
     "durable/entities/schemas/search.py: reader.seen": "only tested for any match",
     "durable/entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "cluster/sharding/protocol/agreement.py: marker.members": "a tuple with the name of a set",
