@@ -63,7 +63,7 @@ def test_single_faults_with_the_default_settings() -> None:
     assert [each.failure for each in results.values()] == [""] * 6
 
 
-@pytest.mark.parametrize("test", ["a query waits", *slow("every row equals")])
+@pytest.mark.parametrize("test", ["a query waits", *slow("every row equals", "a changed view")])
 def test_queries_wait_or_fail_while_upgrades_add_and_change_a_view(test: str) -> None:
     results = outcomes(str(_PROGRAMS / "views.test.mpl"), "-k", test, "--sim-no-shrink", "-j", "1")
     assert [outcome.failure for outcome in results.values()] == [""]

@@ -288,6 +288,9 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
         metrics.ENTITY_SET_ASIDE: {("Main.Cart",): 2},
     }
     wait_for_text(page, "#banner", "200,006 messages waiting, the oldest for 5 min")
+    readings["a"][metrics.ENTITY_VIEW_OTHER_ROWS] = {("order",): 30, ("sale",): 0}
+    readings["b"][metrics.ENTITY_VIEW_OTHER_ROWS] = {("order",): 1200}
+    wait_for_text(page, "#banner", "Another build has written 1,200 rows of the view order")
     click(page, "#banner a", "2 messages set aside in Cart")
     wait_for_text(page, ".entities tbody tr:last-child", "200,0005 min")
     page.resize(360, 700)

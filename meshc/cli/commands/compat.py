@@ -13,7 +13,6 @@ from meshc.tools.compat_bodies import body_differences
 from meshc.types.typed import TypedModule
 from meshrt.durable.schema.comparison import differences
 from meshrt.durable.schema.difference import Difference, Severity
-from meshrt.system.settings import DISTRIBUTED_SCHEME, STORE
 from meshrt.system.terminal import safe_line
 
 STAGED: Final = 3
@@ -28,8 +27,7 @@ def compat(old: str, new: str, *, strict: bool = False, no_color: bool = False) 
     reporter = Reporter(no_color=no_color)
     if not ((before := load_modules(old, reporter)) and (after := load_modules(new, reporter))):
         return 1
-    refills_views = (STORE.get() or "").startswith(DISTRIBUTED_SCHEME)
-    changes = differences(contract_of(before), contract_of(after), refills_views=refills_views)
+    changes = differences(contract_of(before), contract_of(after))
     changes += body_differences(before, after)
     return print_differences(changes, strict=strict)
 

@@ -6,14 +6,20 @@ The catalogue is read through connections of its own, so that no waiting query d
 import re
 from time import monotonic
 from typing import Any, Final
-lazy from collections.abc import Generator
+lazy from collections.abc import Generator, Mapping, Sequence
 
 import trio
 
 from meshrt.durable.entities import runtime
 from meshrt.durable.entities.rules.turn import Behaviour, enclosing_turn
 from meshrt.durable.schema.source_names import type_title
-from meshrt.durable.store.pools import ViewVersion, may_lack_view, read_views
+from meshrt.durable.store.pools import (
+    ViewVersion,
+    column_check,
+    lacks_relation,
+    may_lack_view,
+    read_views,
+)
 from meshrt.durable.store.queries.view_catalogue import version_of
 from meshrt.values import Err
 lazy from meshrt.process.api import Process
@@ -58,7 +64,6 @@ class ViewWaits:
             for version, is_complete in (versions or {}).items()
             if is_complete and version.type in runtime.TYPES
         }
-        # The complete versions of one type have the same rows.
         has_removed_view = {v.type for v in complete} != {v.type for v in hosted}
         if versions is None or has_removed_view or not complete.issuperset(hosted):
             driver = runtime.current_driver()
@@ -85,8 +90,13 @@ class ViewWaits:
         if (versions := (yield from read_views(me, self._catalogue))) is None:
             return query.error
         words = set(re.findall(r"\w+", f"{query.sql} {text}".lower()))
+        is_replaced = any(lacks_relation(text, v.name) for v in versions if versions[v])
+        if is_replaced and (left := query.due - monotonic()) > 0:
+            # This needs no turn, so a handler can wait too.
+            yield from me.trio(trio.sleep, min(_MAX_INTERVAL, left))
+            return None
         hosted = [version for version in _hosted_versions() if version.name in words]
-        missing = [version for version in hosted if not versions.get(version)]
+        missing = yield from self._missing(me, hosted, versions)
         if not missing:
             names = {v.name for v in versions if v.name in words}
             if incomplete := names - {v.name for v in versions if versions[v]}:
@@ -106,9 +116,23 @@ class ViewWaits:
                 yield from me.trio(trio.sleep, min(interval, left))
                 interval = min(2 * interval, _MAX_INTERVAL)
                 versions = (yield from read_views(me, self._catalogue)) or {}
-                if not (missing := [version for version in hosted if not versions.get(version)]):
+                if not (missing := (yield from self._missing(me, hosted, versions))):
                     return None
         return _incomplete(missing[0].name)
+
+    def _missing(
+        self, me: Process, hosted: Sequence[ViewVersion], versions: Mapping[ViewVersion, bool]
+    ) -> Generator[Any, Any, list[ViewVersion]]:
+        """Return the versions that are incomplete, or whose columns the relation lacks so far."""
+        missing = []
+        for version in hosted:
+            if versions.get(version) and (view := runtime.TYPES[version.type].view) is not None:
+                sql = column_check(version.name, [c.name for c in view.definition.columns])
+                result: Any = yield from self._catalogue.query(me, sql, ())
+                if not isinstance(result, Err) or not may_lack_view(result._0):
+                    continue
+            missing.append(version)
+        return missing
 
 
 def _hosted_versions() -> list[ViewVersion]:

@@ -12,6 +12,7 @@ report       collects differences, and the uses of each type
 moves        the heuristic that recognizes a field that was moved to another struct
 declarations compares the structs and sum types
 sharded_services compares the types that the keys of a sharded service take along
+views        compares the views of an entity type
 comparison   compares two schemas
 key_fields   the fields that the keys of a sharded service would lose in another build
 call_schema  the part of a schema on which a client's call depends

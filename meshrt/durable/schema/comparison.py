@@ -36,12 +36,12 @@ from meshrt.durable.schema.model import (
     Entity,
     Schema,
     Service,
-    ViewSchema,
 )
 from meshrt.durable.schema.renames import Rename, as_annotation
 from meshrt.durable.schema.report import Report, Use
 from meshrt.durable.schema.sharded_services import compare_sharding
 from meshrt.durable.schema.versions import result_type_of
+from meshrt.durable.schema.views import compare_views
 
 _NOT_STORED = Use()
 _AFTER_ROLLOUT = "use it only after all nodes run the new build"
@@ -49,27 +49,21 @@ _SUBSCRIBERS_WAIT = "Otherwise its old subscribers receive nothing from the new 
 
 
 def differences(
-    old: Schema,
-    new: Schema,
-    is_plausible: Callable[[Rename], bool] = lambda rename: True,
-    *,
-    refills_views: bool = False,
+    old: Schema, new: Schema, is_plausible: Callable[[Rename], bool] = lambda rename: True
 ) -> list[Difference]:
     """Return the differences that affect an upgrade from `old` to `new`, sorted by position.
 
     If `is_plausible` refutes an apparent rename, the result has a removal and an addition instead.
-    `refills_views` says that the store fills a new table for every change of a view.
     """
     report = Report(old, new, is_plausible)
-    _Comparison(report, refills_views).run()
+    _Comparison(report).run()
     compare_declarations(report)
     return report.finish()
 
 
 class _Comparison:
-    def __init__(self, report: Report, refills_views: bool) -> None:
+    def __init__(self, report: Report) -> None:
         self._report = report
-        self._refills_views = refills_views
         self._old, self._new, self._renames = report.old, report.new, report.renames
         self._workflow_successors = self._renames.successors(
             "workflow", self._old.workflows, self._new.workflows, self._renames.is_similar_workflow
@@ -111,7 +105,7 @@ class _Comparison:
                 self._watches(subject, name, successors.get(name, name))
                 self._key(subject, before, after, rows)
                 self._states(name, subject, before, after, rows)
-                self._view(subject, before, after)
+                compare_views(self._report, subject, before, after)
             elif name in self._new.services:
                 text = f"{subject} became a service, which does not read the stored states"
                 report.add(self._new.services[name], "breaking", text, "restore `@entity`")
@@ -250,46 +244,6 @@ class _Comparison:
                 report.add(stored, "breaking", text, advice, evidence)
         for signature, upgrade in unused.items():
             report.add(upgrade, "safe", f"upgrade of {subject} from {signature} was added")
-
-    def _view(self, subject: str, old: Entity, new: Entity) -> None:
-        report, before, after = self._report, old.view, new.view
-        if before == after:
-            return
-        if before is not None and after is not None:
-            ours, theirs = before.columns.items(), after.columns.items()
-            is_nested = before.name == after.name and (ours < theirs or theirs < ours)
-            if ours and theirs and (ours == theirs or is_nested) and not self._refills_views:
-                self._view_with_same_rows(f"view {before.name} of {subject}", new, before, after)
-                return
-        if before is not None and (after is None or after.name != before.name):
-            advice = "stop querying it before the first node runs the new build"
-            report.add(new, "staged", f"view {before.name} of {subject} was removed", advice)
-        if after is not None:
-            change = "changed" if before is not None and before.name == after.name else "was added"
-            advice = "queries fail until all nodes run the new build and the view is filled"
-            report.add(new, "staged", f"view {after.name} of {subject} {change}", advice)
-
-    def _view_with_same_rows(
-        self, view: str, entity: Entity, old: ViewSchema, new: ViewSchema
-    ) -> None:
-        report = self._report
-        for name in sorted(new.columns.keys() - old.columns.keys()):
-            advice = (
-                "queries of that column, and of `*` in the new build, fail until all nodes run "
-                "the new build and the view is filled"
-            )
-            report.add(entity, "staged", f"column {name} of {view} was added", advice)
-        for name in sorted(old.columns.keys() - new.columns.keys()):
-            advice = (
-                "queries of that column, and of `*` in the old build, fail once the first node "
-                "runs the new build"
-            )
-            report.add(entity, "staged", f"column {name} of {view} was removed", advice)
-        if old.name != new.name:
-            advice = "other SQL clients must use the new name within an hour of the upgrade"
-            report.add(entity, "safe", f"{view} was renamed to {new.name}", advice)
-        elif old.columns == new.columns:
-            report.add(entity, "safe", f"{view} changed, but has the same rows")
 
     # ------------------------------------------------------------ functions
 

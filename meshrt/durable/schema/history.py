@@ -66,24 +66,18 @@ def conflicts_with(
 
 
 def differences_from(
-    records: Sequence[Record],
-    index: int,
-    build: Schema,
-    marks: set[Evidence] | None = None,
-    *,
-    refills_views: bool = False,
+    records: Sequence[Record], index: int, build: Schema, marks: set[Evidence] | None = None
 ) -> list[Difference]:
     """Return all differences from the record `index` to `build`.
 
     Unlike `differences`, this reports no apparent rename that the other records refute. A rollback
     changes the order of the records, so `marks` receives the refutations that must be stored.
-    `refills_views` is passed to `differences`.
     """
     is_plausible = partial(_is_plausible, records, index, set() if marks is None else marks)
     old, schemas = records[index].schema, [record.schema for record in records]
     return [
         with_carriers(difference, old, schemas, build)
-        for difference in differences(old, build, is_plausible, refills_views=refills_views)
+        for difference in differences(old, build, is_plausible)
     ]
 
 

@@ -178,12 +178,14 @@ class Service(Definition):
 class ViewSchema:
     """The view of an entity type: the name of its relation, and the digest of its definition.
 
-    `columns` has the digest of each column by its name.
+    `columns` has the digest of each column by its name, and `types` its type. The schemas of 0.6.0
+    have no types.
     """
 
     name: str
     digest: str
     columns: dict[str, str] = field(default_factory=dict)
+    types: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(repr=False, kw_only=True)

@@ -96,13 +96,25 @@ def column_checks(definitions: Iterable[ViewDefinition], sql: str, dialect: str)
     """
     text = sql.lower()
     checks = []
-    for name, _, columns, _, _ in definitions:
+    for definition in definitions:
+        name = definition.name
         if name not in text or not re.search(_SOURCE.format(re.escape(name)), text):
             continue
-        names = [quote(column.name) for column in columns]
-        if _WILDCARD.search(text) or (
-            dialect == "sqlite" and any(n.lower() in text for n in names)
-        ):
-            selection = ", ".join(f"{quote(name)}.{column}" for column in names)
-            checks.append(f"SELECT {selection} FROM {quote(name)} LIMIT 0")
+        columns = [column.name for column in definition.columns]
+        if not _WILDCARD.search(text):
+            columns = [c for c in columns if dialect == "sqlite" and quote(c).lower() in text]
+        if columns:
+            checks.append(column_check(name, columns))
     return checks
+
+
+def column_check(relation: str, columns: Iterable[str]) -> str:
+    """Return a query without rows that fails unless a relation has these columns."""
+    selection = ", ".join(f"{quote(relation)}.{quote(column)}" for column in columns)
+    return f"SELECT {selection} FROM {quote(relation)} LIMIT 0"
+
+
+def lacks_relation(error: str, name: str) -> bool:
+    """Return whether an error can mean that distributed SQL is replacing the relation `name`."""
+    is_missing = error.startswith("42P01") and f'relation "{name}" does not exist' in error
+    return is_missing or (error.startswith("22P02") and f"the view {name} is incomplete" in error)

@@ -1,10 +1,10 @@
 """The SQL for the table and the relation of a view, as far as all databases share it.
 
-Versions of a view with the same rows share a table. The *relation* is a read-only SQL view of the
-columns of one version. The table's columns have prefixes, so that none collides with `key` or
-`address`.
+The versions of a view share a table. The *relation* is a read-only SQL view of the columns of one
+version. The table's columns have prefixes, so that none collides with `key` or `address`.
 """
 
+import hashlib
 import json
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -31,7 +31,7 @@ Introspect = Callable[[str], Awaitable[list[Row]]]
 """`SqlStore.introspect`."""
 
 # The value of a required column in a row that was written without it. No relation shows it.
-_PLACEHOLDERS: Final = {"String": "''", "Bytes": "''", "DateTime": "'1970-01-01T00:00:00.000Z'"}
+_PLACEHOLDERS: Final = {"String": "", "Bytes": "", "DateTime": "1970-01-01T00:00:00.000Z"}
 
 
 def table_name(id: int) -> str:
@@ -73,31 +73,60 @@ def removal(
 
 def own_layout(id: int, definition: ViewDefinition) -> ViewLayout:
     """Return the layout of a version that has created its table."""
-    return ViewLayout(definition, id, definition.columns)
+    columns = definition.columns
+    return ViewLayout(definition, id, columns, tuple(_original_names(columns).values()))
 
 
-def decode_layout(text: str, corrupt: Callable[[str], Exception]) -> ViewLayout:
-    """Decode the column `layout` of the catalogue. Raises `corrupt(reason)` if it is invalid."""
+def shared_layout(definition: ViewDefinition, others: Sequence[ViewLayout]) -> ViewLayout:
+    """Return the layout of a version in the table of `others`, of which the first take precedence.
+
+    A column is identified by its name and its type, whatever code computes it.
+    """
+    _, table, original, _ = others[0]
+    known = {column.shape: name for column, name in _original_names(original).items()}
+    for other in reversed(others):
+        known.update(zip((c.shape for c in other.definition.columns), other.names, strict=True))
+    names = tuple(known.get(column.shape) or _added_name(column) for column in definition.columns)
+    return ViewLayout(definition, table, original, names)
+
+
+def _original_names(original: Sequence[Column]) -> dict[Column, str]:
+    # The prefix keeps a name unique if PostgreSQL truncates it.
+    return {column: f"c{number}_{column.name}" for number, column in enumerate(original, 1)}
+
+
+def _added_name(column: Column) -> str:
+    return f"s{hashlib.sha256(json.dumps(column.shape).encode()).hexdigest()[:24]}_{column.name}"
+
+
+def encode_layout(layout: ViewLayout, *, is_mixed: bool) -> str:
+    """Return the column `layout` of the catalogue, which also holds `Entry.is_mixed`."""
+    return json.dumps([*layout, is_mixed])
+
+
+def decode_layout(text: str, corrupt: Callable[[str], Exception]) -> tuple[ViewLayout, bool]:
+    """Invert `encode_layout`. Raises `corrupt(reason)` if the text is invalid."""
     try:
-        (name, key_type, columns, indexes, digest), table, original = json.loads(text)
+        (name, key_type, columns, indexes, digest), table, original, *rest = json.loads(text)
         columns, original = (tuple(Column(*c) for c in part) for part in (columns, original))
         definition = ViewDefinition(name, key_type, columns, tuple(map(tuple, indexes)), digest)
+        # Until 0.6.0, a column was identified by its digest, so no view was mixed.
+        known = _original_names(original)
+        names, is_mixed = rest or ([known.get(c, f"d{c.digest}_{c.name}") for c in columns], False)
+        names = tuple(name for name, _ in zip(names, columns, strict=True))
     except ValueError, TypeError:
         raise corrupt("a view has an invalid layout") from None
-    return ViewLayout(definition, table, original)
+    return ViewLayout(definition, table, original, names), is_mixed
 
 
-def column_name(layout: ViewLayout, column: Column) -> str:
-    """Return the name that a column has in the table."""
-    # The prefix keeps a name unique if PostgreSQL truncates it.
-    if column in layout.original:
-        return f"c{layout.original.index(column) + 1}_{column.name}"
-    return f"d{column.digest}_{column.name}"
+def stored_columns(layout: ViewLayout) -> dict[str, Column]:
+    """Return the columns of a version by their names in the table."""
+    return dict(zip(layout.names, layout.definition.columns, strict=True))
 
 
 def stored_names(layout: ViewLayout) -> dict[str, str]:
     """Return the name in the table for each name in the relation."""
-    names = {column.name: column_name(layout, column) for column in layout.definition.columns}
+    names = {column.name: name for name, column in stored_columns(layout).items()}
     return names if layout.definition.key_type is None else {"key": "key", **names}
 
 
@@ -118,10 +147,19 @@ def selection(layout: ViewLayout) -> str:
     return ", ".join(f"{quote(column)} AS {quote(name)}" for name, column in names.items())
 
 
-def upsert_of(layout: ViewLayout, rows: str) -> str:
-    """Return `insertion_of`, which also replaces existing rows."""
-    changes = ", ".join(f"{column} = excluded.{column}" for column in _written_columns(layout))
-    return f"{insertion_of(layout, rows)} ON CONFLICT (key) DO UPDATE SET {changes}"
+def upsert_of(layout: ViewLayout, rows: str, differs: str) -> str:
+    """Return `insertion_of`, which also replaces the existing rows that differ.
+
+    `differs` is the template of the condition that the lists of values `{old}` and `{new}` differ.
+    """
+    columns = _written_columns(layout)
+    changes = ", ".join(f"{column} = excluded.{column}" for column in columns)
+    condition = differs.format(
+        old=", ".join(f"{table_name(layout.table)}.{column}" for column in columns),
+        new=", ".join(f"excluded.{column}" for column in columns),
+    )
+    insertion = insertion_of(layout, rows)
+    return f"{insertion} ON CONFLICT (key) DO UPDATE SET {changes} WHERE {condition}"
 
 
 def insertion_of(layout: ViewLayout, rows: str) -> str:
@@ -129,22 +167,33 @@ def insertion_of(layout: ViewLayout, rows: str) -> str:
 
     The query has `{unused}` after its last column, for the original columns that the version lacks.
     """
-    rows = rows.replace("{unused}", "".join(f", {_placeholder(each)}" for each in _unused(layout)))
+    unused = "".join(f", {_placeholder(column)}" for column in _unused(layout).values())
+    rows = rows.replace("{unused}", unused)
     columns = ", ".join(_written_columns(layout))
     return f"INSERT INTO {table_name(layout.table)} (key, {columns}) {rows}"
 
 
-def _unused(layout: ViewLayout) -> list[Column]:
-    return [column for column in layout.original if column not in layout.definition.columns]
+def _unused(layout: ViewLayout) -> dict[str, Column]:
+    original = _original_names(layout.original)
+    return {name: column for column, name in original.items() if name not in layout.names}
 
 
 def _written_columns(layout: ViewLayout) -> list[str]:
-    columns = [*layout.definition.columns, *_unused(layout)]
-    return ["address", *[quote(column_name(layout, column)) for column in columns]]
+    return ["address", *map(quote, (*layout.names, *_unused(layout)))]
+
+
+def unused_values(layout: ViewLayout) -> list[str | None]:
+    """Return the values of `{unused}`, for a statement that has them as parameters instead."""
+    return [_placeholder_text(column) for column in _unused(layout).values()]
+
+
+def _placeholder_text(column: Column) -> str | None:
+    return None if column.is_nullable else _PLACEHOLDERS.get(column.type, "0")
 
 
 def _placeholder(column: Column) -> str:
-    return "NULL" if column.is_nullable else _PLACEHOLDERS.get(column.type, "'0'")
+    text = _placeholder_text(column)
+    return "NULL" if text is None else f"'{text}'"
 
 
 def split_changes(view: ViewChanges, conversions: Conversions) -> tuple[list[Row], list[str | int]]:
@@ -160,7 +209,8 @@ def split_changes(view: ViewChanges, conversions: Conversions) -> tuple[list[Row
     for address, values in view.rows:
         key = row_key(address, definition.key_type)
         if values is not None:
-            row = [key, address, *values]
+            written = values if view.positions is None else [values[at] for at in view.positions]
+            row = [key, address, *written]
             for position, convert in converted:
                 if (value := row[position]) is not None:
                     row[position] = convert(value)
@@ -183,15 +233,16 @@ class Dialect(ABC):
         HAS_TABLE: The template of the condition that the table `{table}` exists.
         RELATION: The template of the id of the version that the relation `{name}` shows. The
             value is 0 for any other object of that name, and NULL if there is none.
-        COLUMNS: The query of the names of the columns of the table `$1`, in their order.
+        COLUMNS: The template of the query of the column names of the table `{table}`, in order.
         WITH_STATE: The template of the query `{rows}` with the further column `of_state`. That is
             the `{value}` of the state with the type `$1` and the key in the column `address`.
             `{in_bucket}` is the result of `SqlStore.in_bucket_of` for that column.
         EXCLUSION: The prefix of a condition of `change_schema_if` that makes such changes serial.
         PATIENCE: The statements after which the next ones wait for short queries to finish.
         DROPS_IN_PAGES: Whether dropping a large table would delay commits.
-        IS_TRANSACTIONAL: Whether `change_schema_if` is atomic. Otherwise versions share no table,
-            because queries would fail while one relation replaces another.
+        IS_TRANSACTIONAL: Whether `change_schema_if` is atomic. Otherwise the relation is missing
+            for a moment while one version replaces another.
+        INDEX_PREFIX: The columns with which each index starts.
     """
 
     TYPES: Mapping[str, str]
@@ -208,9 +259,9 @@ class Dialect(ABC):
     PATIENCE: Sequence[str] = ()
     DROPS_IN_PAGES: bool
     IS_TRANSACTIONAL = True
+    INDEX_PREFIX: Index = ()
     _STORAGE = ""
     _PRIMARY_KEY = "PRIMARY KEY (key)"
-    _INDEX_PREFIX: Index = ()
 
     @abstractmethod
     def literal(self, text: str) -> str:
@@ -225,35 +276,33 @@ class Dialect(ABC):
         columns = [
             f"key {self.TYPES[layout.definition.key_type or 'Int']} NOT NULL",
             f"address {self.TYPES['Bytes']} NOT NULL",
-            *[self._declaration(layout, column) for column in layout.original],
+            *[self._declaration(name, column) for name, column in stored_columns(layout).items()],
             self._PRIMARY_KEY,
         ]
         statements = [f"CREATE TABLE {table} ({', '.join(columns)}) {self._STORAGE}"]
         for number, index in enumerate(indexes_of(layout), 1):
-            statements.append(
-                index_creation(f"{table}_{number}", table, self._INDEX_PREFIX + index)
-            )
+            statements.append(index_creation(f"{table}_{number}", table, self.INDEX_PREFIX + index))
         return statements
 
-    def extension(self, layout: ViewLayout, columns: Sequence[Column]) -> list[str]:
+    def extension(self, table: int, columns: Mapping[str, Column]) -> list[str]:
         """Return the statements that add columns to a view's table. They rewrite no row."""
         additions = [
-            f"ALTER TABLE {table_name(layout.table)} ADD {self._declaration(layout, column)} "
+            f"ALTER TABLE {table_name(table)} ADD {self._declaration(name, column)} "
             f"DEFAULT {_placeholder(column)}"
-            for column in columns
+            for name, column in columns.items()
         ]
         return [*self.PATIENCE, *additions]
 
-    def _declaration(self, layout: ViewLayout, column: Column) -> str:
+    def _declaration(self, name: str, column: Column) -> str:
         constraint = "" if column.is_nullable else " NOT NULL"
-        return f"{quote(column_name(layout, column))} {self.TYPES[column.type]}{constraint}"
+        return f"{quote(name)} {self.TYPES[column.type]}{constraint}"
 
     def filter_creation(self, id: int, name: str) -> list[str]:
         """Return the statements that create any filter that the relation of a version needs."""
         return []
 
     def filter_destruction(self, id: int) -> list[str]:
-        """Return the statements that undo `filter_creation`."""
+        """Return the statements that drop the objects that only the version `id` needs."""
         return []
 
     @abstractmethod

@@ -313,6 +313,11 @@ ENTITY_VIEW_COMPLETE = _gauge(
 ENTITY_VIEW_UNFILLED = _gauge(
     "mesh_entity_view_unfilled_states", "States that the fill of a view has yet to write.", "view"
 )
+ENTITY_VIEW_OTHER_ROWS = _gauge(
+    "mesh_entity_view_other_build_rows",
+    "Entities whose row of a view another build has computed.",
+    "view",
+)
 ENTITY_CACHE = _gauge("mesh_entity_cache_bytes", "Stored size of the entities in memory.", "entity")
 ENTITY_UNREACHABLE = _gauge(
     "mesh_entity_node_unreachable", "1 if the other members cannot reach this node."

@@ -8,14 +8,18 @@ let nodes = ["a", "b"]
 # These keys are written once, so their rows depend on the fill.
 let resting_keys = (100..110).to_list()
 
-# The errors of an incomplete view, a build without the view, a paused machine and an outage.
-let expected_errors = [
-  "the view tally is incomplete",
-  "no such table: tally",
-  "this build has no view tally",
+# The errors of a paused machine and of an outage.
+let fault_errors = [
   "it was not admitted in time",
   "did not finish within",
   "the connection to the database was lost"
+]
+
+# The errors that a build without the view causes.
+let view_errors = [
+  "the view tally is incomplete",
+  "no such table: tally",
+  "this build has no view tally"
 ]
 
 struct Tally do
@@ -67,19 +71,21 @@ else
   count
 end
 
-fn is_expected(error :: String) = expected_errors.any(fn part -> error.contains(part) end)
+fn has_any(error :: String, parts :: List<String>) = parts.any(fn part -> error.contains(part) end)
 
-# Asserts that a query fails, or sees `count` for `key` and all resting keys in one version.
+# Asserts that a query sees the rows of either build for `key` and for all resting keys. Once all
+# builds have the view, only a fault can make it fail.
 fn check_query(key :: Int, count :: Int) do
+  let must_answer = File.exists(Sim.shared("published"))
   case query() do
     Ok(rows) -> do
-      let sign = rows[resting_keys[0]]
-      assert(resting_keys.all(fn resting -> rows[resting] == sign end))
-      assert(rows.values().all(fn value -> value * sign > 0 end))
-      assert_eq(rows.get_or(key, 0), sign * visible(count))
-      Sim.note("query", "${sign}")
+      let signs = resting_keys.map(fn resting -> rows[resting] end)
+      assert(signs.all(fn sign -> sign * sign == 1 end))
+      assert([visible(count), -visible(count)].contains(rows.get_or(key, 0)))
+      Sim.note("query", "${signs.sum() / signs.length()}")
     end
-    Err(text) when is_expected(text) -> Sim.note("query", "failed")
+    Err(text) when has_any(text, fault_errors) -> Sim.note("query", "failed")
+    Err(text) when has_any(text, view_errors) and not must_answer -> Sim.note("query", "failed")
     Err(text) -> panic("a query failed: ${text}")
   end
 end
@@ -141,9 +147,13 @@ fn on<T>(name :: String, body :: Fun() -> T) = Sim.on(name, body).unwrap()
 
 fn write_resting_keys() do
   on("a", fn -> resting_keys.map(fn key -> retried(fn -> Counter.add(key, id: "1") end) end) end)
+  File.write(Sim.shared("written"), "").unwrap()
 end
 
 fn load() do
+  while not File.exists(Sim.shared("written")) do
+    Timer.sleep(50)
+  end
   let writer = Job.async(writing_client)
   querying_client(new_key())
   Job.await(writer).unwrap()
@@ -171,7 +181,14 @@ fn wait_for_query(outcome :: String) do
   end)
 end
 
-fn upgrade() do
+fn assert_convergence() do
+  File.write(Sim.shared("calm"), "").unwrap()
+  Sim.eventually("the load stops", 30000, fn -> Sim.notes("load").size() == 2 end)
+  let expected = on("a", expected_rows)
+  Sim.eventually("the rows converge", 30000, fn -> on("b", query) == Ok(expected) end)
+end
+
+fn add_view() do
   for name in nodes do
     start(name, "no view", 200, load)
   end
@@ -180,18 +197,31 @@ fn upgrade() do
   deploy("b", "first")
   wait_for_query("1")
   deploy("a", "no view")
-  deploy("a", "first")
+  deploy("a", "negated")
+  deploy("b", "negated")
+  assert_convergence()
+end
+
+fn change_view() do
+  for name in nodes do
+    start(name, "first", 200, load)
+  end
+  write_resting_keys()
+  File.write(Sim.shared("published"), "").unwrap()
   deploy("b", "negated")
   deploy("a", "negated")
+  deploy("b", "first")
+  deploy("b", "negated")
   wait_for_query("-1")
-  File.write(Sim.shared("calm"), "").unwrap()
-  Sim.eventually("the load stops", 30000, fn -> Sim.notes("load").size() == 2 end)
-  Sim.eventually("the view is complete", 30000, fn -> on("b", query).is_ok() end)
-  assert_eq(on("b", query), Ok(on("a", expected_rows)))
+  assert_convergence()
 end
 
 test("every row equals the view of its state") do
-  Sim.run(1, upgrade)
+  Sim.run(1, add_view)
+end
+
+test("a changed view fails no query, and its rows converge") do
+  Sim.run(1, change_view)
 end
 
 test("a query waits for an incomplete view, and fails after the timeout") do

@@ -485,9 +485,8 @@ def test_command_compares_the_bodies(tmp_path: Path, capsys: pytest.CaptureFixtu
     assert "new.mpl:1:22: breaking: duration of Workflow.sleep" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("store", "status"), [("postgres://db/a", 0), ("cockroachdb://db/a", 3)])
-def test_new_index_is_staged_on_distributed_sql(
-    store: str, status: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_new_index_is_safe_on_distributed_sql(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     source = """struct Balance do cents :: Int end deriving(Row)
 @entity service Account do
@@ -497,5 +496,5 @@ end
 """
     indexed = edited(source, "fn view", "@index(cents) fn view")
     write_files(tmp_path, {"old/main.mpl": source, "new/main.mpl": indexed})
-    monkeypatch.setenv("MESH_STORE", store)
-    assert main(["compat", str(tmp_path / "old"), str(tmp_path / "new")]) == status
+    monkeypatch.setenv("MESH_STORE", "cockroachdb://db/a")
+    assert main(["compat", str(tmp_path / "old"), str(tmp_path / "new")]) == 0

@@ -64,7 +64,7 @@ end
 fn main() = ()
 """,
 }
-DIGEST = "5b906cbb0850059d49521b35337c2e5b"
+DIGEST = "762c86b74dc6236d01a996a58df1ba98"
 
 CHANGES = [
     ("= 19", "= 20"),
@@ -78,7 +78,6 @@ CHANGES = [
     ("rank", "place"),
     (" cm", " mm"),
     ('text :: String = "new"', '@stored("text") word :: String = "new"'),
-    ("old.amount,", "old.amount * 100,"),
     ("@index(total)", "@index(total, label)"),
     ("_id :: String", "_id :: Int"),
 ]
@@ -87,6 +86,8 @@ NEUTRAL = [
     ("let sum =", "let sum :: Int ="),
     ("unrelated() -> Int = 1", "unrelated() -> Int = 2"),
     ("order.cents + n", "order.cents - n"),
+    ("old.amount,", "old.amount * 100,"),
+    ("  fn upgrade", "  # fn upgrade"),
     ("extra", "surcharge"),
     ("taxed", "with_tax"),
     ("percent", "rate"),
@@ -127,9 +128,7 @@ def test_digest_ignores_other_edits(edits: tuple[str, ...]) -> None:
 
 
 def test_digest_ignores_a_field_that_no_function_uses() -> None:
-    without_upgrade = ("  fn upgrade", "  # fn upgrade")
-    with_field = edited(*without_upgrade, "  fee ::", "  coupon :: Int = 0\n  fee ::")
-    assert digest(with_field) == digest(edited(*without_upgrade))
+    assert digest(edited("  fee ::", "  coupon :: Int = 0\n  fee ::")) == DIGEST
 
 
 def test_digest_covers_the_field_names_of_a_struct_in_a_json_literal() -> None:
@@ -184,7 +183,7 @@ def changed_columns(before: dict[str, str], after: dict[str, str]) -> str:
 
 
 ALL = "total label rank"
-AFFECTED = [*["total"] * 3, ALL, *["total"] * 3, "rank", "rank", "label", "label", "total", "", ALL]
+AFFECTED = [*["total"] * 3, ALL, *["total"] * 3, "rank", "rank", "label", "label", "", ALL]
 ADDED = ("  total ::", "  more :: Int\n  total ::", "{ total:", "{ more, total:", "    let sum")
 
 

@@ -73,6 +73,7 @@ export function banner({nodes, leases}) {
   const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
   const blocked = series(nodes, "mesh_workflow_unfinished_runs").filter(({labels, value}) => labels.state === "blocked" && value > 0)
   const blockedKeys = series(running, "mesh_sharded_blocked_keys").filter(({value}) => value > 0)
+  const otherRows = series(running, "mesh_entity_view_other_build_rows").filter(({value}) => value > 0)
   const vacant = leases.entries.filter(lease => lease.state === "vacant" && lease.seconds >= VACANT_LEASE_SECONDS)
   const stalled = running.filter(node => awaitedNodes(node).length)
   const awaited = [...new Set(stalled.flatMap(awaitedNodes))].map(name => nodes.find(node => node.name === name)?.label ?? printable(name, 80))
@@ -100,6 +101,10 @@ export function banner({nodes, leases}) {
       `${plural(waiting, "message")} waiting, the oldest for ${duration(overall(FIGURES.backlogAge, nodes))}.`),
     aside.length > 0 && notice("warning", "entities", `${plural(asideCount, "message")} set aside in ${types(aside)}`,
       "Nodes crashed repeatedly during the handler. Use ", html("code", "meshc entities retry"), " or ", html("code", "discard"), "."),
+    // Each node counts the whole view, and compares it with its own build.
+    [...Map.groupBy(otherRows, ({labels}) => labels.view)].map(([view, counts]) => notice("warning", "entities",
+      `Another build has written ${plural(Math.max(...counts.map(({value}) => value)), "row")} of the view ${printable(view, 80)}`,
+      "A fill rewrites them once all nodes have the same view. See ", html("code", "meshc entities views"), ".")),
     blocked.length > 0 && html("a.notice.warning", {href: viewLink("workflows", {status: "blocked"})},
       html("b", `${plural(sum(blocked.map(({value}) => value)), "blocked run")} of ${list([...new Set(blocked.map(({labels}) => labels.workflow))])}`),
       html("span", "A blocked run waits for ", html("code", "meshc workflows resume"), " or ", html("code", "cancel"), ".")),

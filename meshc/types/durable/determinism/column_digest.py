@@ -32,21 +32,21 @@ _ROW: Final = "(row)"
 def column_digest(
     world: GlobalEnv,
     modules: Modules,
-    functions: Sequence[Sequence[tree.FunctionDef]],
+    clauses: Sequence[tree.FunctionDef],
     entity: EntityInfo,
     row: StructInfo,
     column: str,
 ) -> str:
     """Return a digest that two builds share only if they have the same rows in `column`.
 
-    `functions` are the clauses of the entity's `view`, which returns `row`, and of its upgrades.
+    `clauses` are those of the entity's `view`, which returns `row`.
     """
     types = [type_ and show_stored(type_) for type_ in (entity.key, entity.state)]
     context = types, column, show_stored(row.fields[column])
     live = {(row, column)}
     while True:
         writer = _SliceWriter(world, modules, entity, row, live)
-        digest = writer.digest(functions, [context, writer.column(column)])
+        digest = writer.digest([clauses], [context, writer.column(column)])
         if (read := writer.read_fields()) <= live:
             return digest[:_DIGITS]
         live |= read
@@ -69,8 +69,7 @@ class _SliceWriter(Writer):
         self._sliced = [row, *filter(None, [self._world.struct(entity.state)])]
         self._read: set[tuple[StructInfo, str]] = set()
         self._statements: dict[tree.Block, list[tree.Node]] = {}
-        stored = [entity.state, *(upgrade.old for upgrade in entity.upgrades)]
-        self._is_row_stored = row in self._declarations(filter(None, stored))
+        self._is_row_stored = row in self._declarations(filter(None, [entity.state]))
 
     def column(self, name: str) -> str:
         """Identify a field of the row, and make the output include its default."""

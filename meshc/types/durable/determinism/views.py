@@ -126,16 +126,15 @@ def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
 
 
 def _set_digests(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -> None:
-    upgrades = sorted(entity.upgrades, key=lambda upgrade: show_stored(upgrade.old))
-    functions = [view.clauses, *(upgrade.clauses for upgrade in upgrades)]
+    # A row is stored with a state of the current type, so no `upgrade` counts towards a digest.
     types = [type_ and show_stored(type_) for type_ in (entity.key, entity.state)]
     # A view can return a part of the state without naming the fields that become its columns.
     stored_fields = view.row.stored_fields if view.row else {}
     sources = [stored_fields.get(name, name) for name, _, _ in view.columns]
     relation = view.name, types, view.columns, sources, view.indexes
-    view.digest = code_digest(cx.world, modules, functions, relation)
+    view.digest = code_digest(cx.world, modules, [view.clauses], relation)
     if view.row is not None:
         view.column_digests = {
-            name: column_digest(cx.world, modules, functions, entity, view.row, name)
+            name: column_digest(cx.world, modules, view.clauses, entity, view.row, name)
             for name, _, _ in view.columns
         }

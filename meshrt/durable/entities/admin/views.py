@@ -14,14 +14,15 @@ class ViewStatus(NamedTuple):
     """The progress of the view `name` of the entity type `type`.
 
     Attributes:
-        is_complete: Whether queries of the relation succeed.
-        filled: The number of states whose rows are current.
+        is_complete: Whether queries of all its columns succeed.
+        filled: The number of states whose rows have all its columns.
         total: The number of states.
         waiting_for: The nodes whose builds do not have this version of the view. A program that is
             not a node appears as "".
         failing: The first entities whose rows cannot be written.
         problem: The reason why the relation or an index cannot be created, or "".
         is_hosted: Whether a running program has this version of the view.
+        other_build: The number of states whose rows a build with another view has computed.
     """
 
     name: str
@@ -33,6 +34,7 @@ class ViewStatus(NamedTuple):
     failing: list[Failure]
     problem: str
     is_hosted: bool = True
+    other_build: int = 0
 
 
 async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
@@ -41,6 +43,7 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
     Versions that have been replaced are left out. This reads the keys of the views' entity types.
     """
     views = [view for view in await view_catalogue.read(store) if view.version is not None]
+    views = [view for view in views if not view.is_common]
     hosts = await view_catalogue.read_hosts(store)
     hosted = {host.view_id for host in hosts}
     views.sort(key=lambda view: (view.id in hosted, view.is_complete))
@@ -56,13 +59,13 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
                 view.name,
                 view.type,
                 view.is_served,
-                # A state may have the mark of a covering version that has been removed.
-                count.total - (0 if view.is_complete else count.stale),
+                count.total - count.unfilled,
                 count.total,
-                list(dict.fromkeys(host.node for host in hosts if host.opposes(view))),
+                list(dict.fromkeys(host.node for host in hosts if host.differs_from(view))),
                 await view_catalogue.read_failures(store, view, limit),
                 view.problem,
                 view.id in hosted,
+                count.other,
             )
         )
     # Versions that differ only in their indexes have the same status.

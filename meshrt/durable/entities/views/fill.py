@@ -1,7 +1,7 @@
-"""The fill of a view: the search for its stale rows, and the count for its progress.
+"""The fill of a view: the search for its stale rows.
 
-A fill begins when no member opposes the view. From then on every commit writes the view, as long as
-its generation stays the same, so a page without stale rows never needs to be read again.
+A fill begins when no commit can make a row stale. That holds as long as the view's generation stays
+the same, so a page without stale rows never needs to be read again.
 """
 
 from typing import Final
@@ -9,19 +9,16 @@ from typing import Final
 from meshrt.durable.entities.rules.rewrites import Rewrites
 from meshrt.durable.entities.writer import Clock
 from meshrt.durable.store.queries import view_catalogue
-from meshrt.durable.store.queries.view_catalogue import Count, Cursor, Entry
+from meshrt.durable.store.queries.view_catalogue import Cursor, Entry
 from meshrt.durable.store.tables import SqlStore
 
 MAX_FAILURES: Final = 10_000
 """The number of failed entities at which a member starts no further turns."""
 
-# A pass or a count that has nothing to show rests for this multiple of its time in the store.
-_REST_FACTOR: Final = 20
-_MAX_REST: Final = 60.0
+REST_FACTOR: Final = 20
+"""A count, or a pass that has nothing to show, rests for this multiple of its time in the store."""
 
-# The seconds until the first count, and at least between two counts.
-_FIRST_COUNT: Final = 1.0
-_COUNT_INTERVAL: Final = 5.0
+_MAX_REST: Final = 60.0
 
 # The seconds until the failed entities are tried again. They double each time.
 _FIRST_RETRY: Final = 10.0
@@ -37,7 +34,6 @@ class Fill:
         is_done: Whether the view has no stale row.
         is_stalled: Whether the last pass has rewritten nothing.
         failed_keys: The keys whose turns have failed, which the passes skip until the next retry.
-        count: The last complete count, or None.
     """
 
     def __init__(
@@ -50,16 +46,13 @@ class Fill:
         self._pause = pause
         self.is_done = self.is_stalled = False
         self.failed_keys: set[bytes] = set()
-        self.count: Count | None = None
         self.scan_at = now = clock.now()
-        self.count_at = now + _FIRST_COUNT
         # No row before `_first_stale` is stale. `_cursor` is None after the last page of a pass.
         self._first_stale = Cursor()
         self._cursor: Cursor | None = self._first_stale
         self._still_failed: set[bytes] = set()
         self._successes = 0
-        self._partial_count = Count()
-        self._scan_time = self._count_time = 0.0
+        self._scan_time = 0.0
         self._retry_delay = _FIRST_RETRY
         self._retry_at = now + _FIRST_RETRY
 
@@ -89,7 +82,7 @@ class Fill:
     def _begin_pass(self, rewrites: Rewrites, now: float) -> None:
         self.is_stalled = rewrites.successes == self._successes
         if self.is_stalled:
-            self.scan_at = now + max(self._pause, min(_REST_FACTOR * self._scan_time, _MAX_REST))
+            self.scan_at = now + max(self._pause, min(REST_FACTOR * self._scan_time, _MAX_REST))
         self._cursor = self._first_stale
         self._scan_time = 0.0
         self._successes = rewrites.successes
@@ -99,18 +92,3 @@ class Fill:
             self._retry_delay = min(2 * self._retry_delay, _MAX_RETRY)
             self._retry_at = now + self._retry_delay
             self.failed_keys = set()
-
-    async def count_page(self) -> Count | None:
-        """Count the next page of states, and return the count if it is complete."""
-        started_at = self._clock.now()
-        count = await view_catalogue.count_page(self._store, self.view, self._partial_count)
-        now = self._clock.now()
-        self._count_time += now - started_at
-        self._partial_count = count
-        if count.start is not None:
-            return None
-        self.count_at = now + max(_COUNT_INTERVAL, _REST_FACTOR * self._count_time)
-        self.count = count
-        self._partial_count = Count()
-        self._count_time = 0.0
-        return count

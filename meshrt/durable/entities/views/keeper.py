@@ -4,7 +4,7 @@ Every member that has a view does all of this, and the catalogue decides their r
 a few short statements between the writer's other operations.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import Final
 
@@ -13,18 +13,24 @@ from meshrt.durable.entities.rules.failure_log import FailureLog
 from meshrt.durable.entities.rules.host import Host
 from meshrt.durable.entities.rules.rewrites import Rewrites
 from meshrt.durable.entities.rules.turn import Behaviour
+from meshrt.durable.entities.views import versions
+from meshrt.durable.entities.views.census import Census
 from meshrt.durable.entities.views.fill import Fill
 from meshrt.durable.entities.views.indexes import IndexChange
 from meshrt.durable.entities.writer import Clock, Writer
 from meshrt.durable.store.interface import StoreError, StoreFailure, ViewChanges, ViewDefinition
 from meshrt.durable.store.queries import view_catalogue as catalogue
 from meshrt.durable.store.queries import view_hosts
-from meshrt.durable.store.queries.view_catalogue import FOREIGN, Entry, Failure, Writing
+from meshrt.durable.store.queries.view_catalogue import (
+    FOREIGN,
+    Count,
+    Entry,
+    Failure,
+    Writing,
+    version_of,
+)
 from meshrt.durable.store.tables import SqlStore
 from meshrt.process.observe import runtime_metrics as metrics
-
-RETENTION: Final = 3600 * 1000
-"""The milliseconds for which an unused view is kept for a rollback, unless another is complete."""
 
 # The milliseconds between two records that a former name of a view is still in use.
 _USE_INTERVAL: Final = 60 * 1000
@@ -32,6 +38,9 @@ _USE_INTERVAL: Final = 60 * 1000
 # The seconds for which an admission waits for the locks with which the view stays complete. By
 # default, a query of `Entity.database()` takes at most 15.
 _PATIENCE: Final = 20.0
+
+# The seconds between two attempts to add the columns for which an admission has waited in vain.
+_EXTENSION_INTERVAL: Final = 10.0
 
 # The seconds after an admission for which a fill keeps a program from exiting.
 _EXIT_DELAY: Final = 2.0
@@ -57,8 +66,10 @@ class Keeper:
         self._rewrites = Rewrites(host)
         self._failure_log = FailureLog(host.log, command="meshc entities views")
         self._writings: list[Writing] = []
-        # By id: the fills, the views that are complete, and those that the log calls incomplete.
+        # By id: the fills, the counts of the views that need one, the views that are complete, and
+        # those whose state the log has reported.
         self._fills: dict[int, Fill] = {}
+        self._censuses: dict[int, Census] = {}
         self._complete: set[int] = set()
         self._reported: set[int] = set()
         # By the id of the view, the indexes that this member looks after.
@@ -66,7 +77,7 @@ class Keeper:
         self._patient_until = inf
         # For each view whose last change has failed, the time of the next attempt and its delay.
         self._backoffs: dict[int, tuple[float, float]] = {}
-        self._admitted_at = self._poll_at = self._rests_until = 0.0
+        self._admitted_at = self._poll_at = self._rests_until = self._extend_at = 0.0
         host.on_fenced.append(self._forget_fills)
         # On a slow store a poll is always due, so the other work must take turns with it.
         writer.add_operation("fill", self._poll_due, self._poll_again)
@@ -74,13 +85,14 @@ class Keeper:
 
     def _forget_fills(self) -> None:
         self._fills = {}
+        self._censuses = {}
         self._indexes = {}
         self._rewrites = Rewrites(self._host)
 
     # Admission.
 
     async def admit(self, candidate: Candidate) -> float | None:
-        """Run a `Round` of the admission, which creates the views and withdraws opposed ones."""
+        """Run a `Round` of the admission, which creates the views and demotes the others."""
         now = self._clock.now()
         try:
             delay = await self._admit(candidate, now < self._patient_until)
@@ -123,10 +135,13 @@ class Keeper:
         for entry in filter(self._opposes, entries):
             if not await catalogue.withdraw(store, entry):
                 return 0.0
-        if any(map(self._opposes, entries)):
+        for entry in filter(self._differs_from, entries):
+            await catalogue.mix(store, entry)
+        if any(map(self._differs_from, entries)):
             # The status shows the most recently used version once all programs have stopped.
             for view in views.values():
                 await catalogue.record_use(store, view.id)
+            entries = await catalogue.read(store)
         host.views = views
         self._forget_fills()
         self._admitted_at = self._clock.now()
@@ -147,40 +162,53 @@ class Keeper:
         return None
 
     async def _take_over(self, id: int, entries: Sequence[Entry], is_patient: bool) -> bool:
-        """Let a version answer with the rows of one that covers it, before that one is withdrawn.
+        """Keep the complete columns that all members write readable, before others are withdrawn.
 
         Returns false if the catalogue must be read again.
         """
+        store = self._store
         by_id = {entry.id: entry for entry in entries}
-        entry = by_id.get(id)
-        if entry is None or entry.version is None:
+        own = by_id.get(id)
+        if own is None or own.version is None:
+            return False
+        hosts = await self._durable_hosts()
+        if unknown := {host.view_id for host in hosts if host.view_id} - by_id.keys():
+            # A member has joined with a new version since the catalogue was read.
+            return not any(entry.id in unknown for entry in await catalogue.read(store))
+        if (names := versions.complete_columns(own, entries, hosts)) is None:
+            return True
+        entry = versions.version_with(own, names, entries)
+        if entry is None:
+            await catalogue.create_common(store, own, names, entries)
             return False
         if not entry.is_complete:
-            return not await self._inherit(entry, entries)
+            return not await self._inherit(entry, entries, hosts)
         shown = by_id.get(entry.relation or 0)
         if not is_patient or shown is None or not self._opposes(shown):
             return True
         try:
-            await catalogue.publish(self._store, entry, is_patient)
+            await catalogue.publish(store, entry, is_patient)
         except StoreFailure:
             # `_publish` tries again, and reports the problem.
             return True
         return False
 
-    async def _inherit(self, entry: Entry, entries: Sequence[Entry]) -> bool:
+    async def _inherit(
+        self, entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]
+    ) -> bool:
         """Try to complete a version without a fill. Return false if that is impossible."""
-        sources = [other for other in entries if other.is_complete and other.id in entry.marks]
-        if not sources or await self._is_opposed(entry):
+        source = versions.source_of(entry, entries)
+        if source is None or any(host.opposes(entry) for host in hosts):
             return False
-        for source in sources:
-            await catalogue.record_use(self._store, source.id)
-        await catalogue.inherit(self._store, entry)
+        is_exact = source.is_final and source.id in entry.exact_marks
+        is_mixed = not is_exact or any(host.differs_from(entry) for host in hosts)
+        await catalogue.record_use(self._store, source.id)
+        await catalogue.inherit(self._store, entry, source, is_mixed=is_mixed)
         return True
 
-    async def _is_opposed(self, entry: Entry) -> bool:
-        # A failover could bring back an opposing member whose eviction is not durable.
-        hosts = await catalogue.read_hosts(self._store, self._host.membership.me.id)
-        return any(host.opposes(entry) for host in hosts)
+    async def _durable_hosts(self) -> list[Writing]:
+        # A failover could bring back a member whose eviction is not durable.
+        return await catalogue.read_hosts(self._store, self._host.membership.me.id)
 
     def _has_outdated_turns(self, candidate: Candidate) -> bool:
         """Return whether a turn uses a view that reloaded code has replaced."""
@@ -190,23 +218,30 @@ class Keeper:
             if (behaviour := candidate.types.get(entity.behaviour.name)) is not None
         )
 
-    async def _create(self, candidate: Candidate, may_share: bool) -> dict[str, ViewChanges] | None:
-        """Return the views of the candidate's types, or create the first missing one."""
+    async def _create(self, candidate: Candidate, may_wait: bool) -> dict[str, ViewChanges] | None:
+        """Return the views of the candidate's types, or create the first missing one.
+
+        Without `may_wait`, a view is *partial* if the table lacks some of its columns.
+        """
         store = self._store
         views = {}
         entries = {(entry.type, entry.version): entry for entry in await catalogue.read(store)}
         for name, behaviour in candidate.types.items():
             if (definition := _definition(behaviour)) is None:
                 continue
-            entry = entries.get((name, catalogue.version_of(definition)))
             # A program that is already running must not stop for a table that was created since.
             known = self._host.views.get(name)
-            is_new = known is None or known.layout.definition != definition
+            is_partial = known is not None and known.positions is not None
+            is_new = known is None or (known.layout.definition != definition and not is_partial)
+            columns = definition.columns
+            if (is_partial or not may_wait) and (name, version_of(definition)) not in entries:
+                definition = await catalogue.without_new_columns(store, name, definition)
+            entry = entries.get((name, version_of(definition)))
             if is_new and await catalogue.is_foreign(store, definition.name):
                 raise BuildRefused(f"cannot create the {_title(name, definition)}: {_TAKEN}")
             if entry is None:
                 try:
-                    await catalogue.create(store, name, definition, may_share=may_share)
+                    await catalogue.create(store, name, definition)
                 except StoreFailure as error:
                     if error.is_external or not is_new:
                         raise
@@ -217,11 +252,17 @@ class Keeper:
             if not entry.has_table:
                 await catalogue.withdraw(store, entry, retires=True)
                 return None
-            views[name] = ViewChanges(entry.id, name, entry.layout, ())
+            positions = (
+                None if definition.columns == columns else [*map(columns.index, definition.columns)]
+            )
+            views[name] = ViewChanges(entry.id, name, entry.layout, (), positions)
         return views
 
     def _opposes(self, entry: Entry) -> bool:
         return any(writing.opposes(entry) for writing in self._writings)
+
+    def _differs_from(self, entry: Entry) -> bool:
+        return any(writing.differs_from(entry) for writing in self._writings)
 
     # The operations of the writer.
 
@@ -235,16 +276,36 @@ class Keeper:
         now = self._clock.now()
         self._poll_at = now + self._host.settings.heartbeat
         self._failure_log.flush(now)
-        if not await self._poll(await catalogue.read(self._store)):
+        entries = await catalogue.read(self._store)
+        if not await self._poll(entries) or await self._extend(entries, now):
             self._admission.repeat()
+
+    async def _extend(self, entries: Sequence[Entry], now: float) -> bool:
+        """Try to create the whole versions of partial views. Return whether one of them exists."""
+        for name, view in self._host.views.items():
+            definition = _definition(self._host.types[name])
+            if view.positions is None or definition is None:
+                continue
+            if any((e.type, e.version) == (name, version_of(definition)) for e in entries):
+                return True
+            if now >= self._extend_at:
+                self._extend_at = now + _EXTENSION_INTERVAL
+                try:
+                    await catalogue.create(self._store, name, definition)
+                except StoreError as error:
+                    problem = _LOCKED if _is_lock_timeout(error) else str(error)
+                    self._host.log(f"the view {definition.name} lacks its new columns: {problem}")
+        return False
 
     def _due(self) -> float:
         due = inf
         for change in self._indexes.values():
             due = min(due, change.due)
-        if self._fills and self._can_fill():
+        if (self._fills or self._censuses) and self._can_fill():
             for fill in self._fills.values():
-                due = min(due, fill.count_at, max(fill.scan_at, self._rests_until))
+                due = min(due, max(fill.scan_at, self._rests_until))
+            for census in self._censuses.values():
+                due = min(due, census.due)
         return due if due == inf or self._is_active() else inf
 
     def _can_fill(self) -> bool:
@@ -260,10 +321,9 @@ class Keeper:
         self._rests_until = max(self._rests_until, now + rewrites.finish_batch(now))
         if rewrites.failures:
             await self._record_failures(now)
-        elif fill := next((f for f in self._fills.values() if now >= f.count_at), None):
-            if (count := await fill.count_page()) is not None and count.stale:
-                progress = f"{count.total - count.stale} of {count.total} entities are filled"
-                self._report(fill.view, progress)
+        elif census := next((c for c in self._censuses.values() if now >= c.due), None):
+            if (count := await census.count_page()) and census.view.id in self._fills:
+                self._report_progress(census.view, count)
         elif now < self._rests_until:
             return
         elif rewrites.waiting:
@@ -274,6 +334,10 @@ class Keeper:
                 fill.scan_at = inf
                 self._poll_at = 0.0
 
+    def _report_progress(self, view: Entry, count: Count) -> None:
+        if stale := count.other if view.is_complete else count.unfilled:
+            self._report(view, f"{count.total - stale} of {count.total} entities are filled")
+
     async def _record_failures(self, now: float) -> None:
         failures = self._rewrites.failures
         self._rewrites.failures = []
@@ -281,7 +345,7 @@ class Keeper:
             rows = [Failure(key, error) for (name, key), error in failures if name == view.type]
             for key, error in rows:
                 self._fills[view.id].on_failed(key)
-                text = f"the view {view.name} is incomplete until it is repaired or deleted"
+                text = f"the view {view.name} {_condition(view)} until it is repaired or deleted"
                 self._failure_log.write((view.type, key), f"{text}: {error}", now)
             if rows:
                 self._reported.add(view.id)
@@ -295,11 +359,12 @@ class Keeper:
         if not all(view.id in by_id for view in host.views.values()):
             return False
         hosted = [by_id[view.id] for view in host.views.values()]
-        # The other versions that this member's commits keep current.
+        # The other versions that this member's commits keep complete.
         covered = [e for e in entries if e not in hosted and any(v.id in e.marks for v in hosted)]
         others = [*filter(self._opposes, entries), *covered]
-        self._complete = {entry.id for entry in hosted if entry.is_served}
-        is_settled = len(self._complete) == len(hosted)
+        served = {entry.id for entry in hosted if entry.is_served}
+        self._complete = served - {v.id for v in host.views.values() if v.positions is not None}
+        is_settled = len(served) == len(hosted)
         interval = host.settings.settling_time if is_settled else host.settings.heartbeat
         self._poll_at = now + interval if hosted or others else inf
         hosts = await catalogue.read_hosts(self._store) if hosted or others else []
@@ -307,17 +372,32 @@ class Keeper:
         targets = []
         for entry in hosted:
             self._plan_indexes(entry, entries, hosts)
+            self._plan_census(entry)
             self._report_state(entry, hosts, now)
-            # The fill of a version with fewer columns needs the turns of this member's shards too.
-            versions = [entry, *(e for e in covered if e.table == entry.table and e.id in written)]
-            targets += [v for v in versions if v.version and not any(h.opposes(v) for h in hosts)][
-                :1
-            ]
-        self._fills = {v.id: self._fills[v.id] for v in targets if v.id in self._fills}
+            # While builds differ, all members fill and publish their common columns.
+            if (names := versions.common_columns(entry, entries, hosts)) is None:
+                continue
+            if (target := versions.version_with(entry, names, entries)) is not None:
+                targets.append(target)
+            else:
+                await catalogue.create_common(self._store, entry, names, entries)
+        self._fills = {
+            target.id: fill
+            for target in targets
+            if (fill := self._fills.get(target.id))
+            and fill.view.generation == target.generation
+            and versions.is_fillable(target, hosts)
+        }
         for entry in targets:
-            await self._advance(entry, entries, written, now)
+            await self._advance_fill(entry, entries, hosts, now)
+            if not entry.is_complete:
+                continue
+            if not self._needs_relation(entry, by_id, written):
+                self._backoffs.pop(entry.id, None)
+            elif self._may_change(entry, now):
+                await self._publish(entry)
         for entry in others:
-            if _is_obsolete(entry, entries, hosts) and self._may_change(entry, now):
+            if versions.is_obsolete(entry, entries, hosts) and self._may_change(entry, now):
                 await self._drop(entry)
             elif entry.is_complete and entry.id in written and entry.age >= _USE_INTERVAL:
                 await catalogue.record_use(self._store, entry.id)
@@ -337,37 +417,57 @@ class Keeper:
             change.view = entry
             self._indexes[entry.id] = change
 
+    def _plan_census(self, entry: Entry) -> None:
+        if entry.is_final:
+            self._censuses.pop(entry.id, None)
+        else:
+            census = Census(self._store, self._clock, entry)
+            self._censuses.setdefault(entry.id, census).view = entry
+
     def _report_state(self, entry: Entry, hosts: Sequence[Writing], now: float) -> None:
         nodes = sorted({host.node for host in hosts if host.opposes(entry)})
         if entry.is_served:
-            if entry.id in self._reported:
+            if entry.is_final and entry.id in self._reported:
                 self._reported.remove(entry.id)
                 self._host.log(f"the view {entry.name} is complete")
         elif nodes and now - self._admitted_at >= self._host.settings.settling_time:
             self._report(entry, f"it waits for another build to stop on {', '.join(nodes)}")
 
-    async def _advance(
-        self, entry: Entry, entries: Sequence[Entry], written: set[int], now: float
+    async def _advance_fill(
+        self, entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing], now: float
     ) -> None:
-        """Take the next step towards the publication of a version that no member opposes."""
+        """Take the next step towards a version that is complete, and then no longer mixed."""
         fill = self._fills.get(entry.id)
-        if fill is not None and fill.view.generation != entry.generation:
-            del self._fills[entry.id]
-            fill = None
-        if entry.is_served and entry.relation in written:
-            self._backoffs.pop(entry.id, None)
-        elif entry.is_complete or (fill is not None and fill.is_done):
-            if self._may_change(entry, now):
+        if fill is not None and fill.is_done:
+            if entry.is_complete:
+                await catalogue.unmix(self._store, entry)
+                self._poll_at = 0.0
+            elif self._may_change(entry, now):
                 await self._publish(entry)
-        elif await self._inherit(entry, entries):
-            self._poll_at = 0.0
+        elif not entry.is_complete and versions.source_of(entry, entries):
+            if await self._inherit(entry, entries, await self._durable_hosts()):
+                self._poll_at = 0.0
         elif fill is not None:
             # A version that has appeared since can have marked states.
             fill.view = entry
-        elif not await self._is_opposed(entry):
+        elif versions.is_fillable(entry, hosts) and versions.is_fillable(
+            entry, await self._durable_hosts()
+        ):
             member = self._host.membership.me.id
             pause = self._host.settings.heartbeat
             self._fills[entry.id] = Fill(self._store, self._clock, entry, member, pause)
+
+    def _needs_relation(self, entry: Entry, by_id: Mapping[int, Entry], written: set[int]) -> bool:
+        """Return whether a complete version should replace the one that the relation shows."""
+        shown = by_id.get(entry.relation or 0)
+        if shown is None or not entry.is_served:
+            return True
+        if shown.id == entry.id or shown.id in written:
+            return False
+        # Without transactional DDL, a replacement interrupts the queries of other SQL clients.
+        return (
+            self._store.view_dialect().IS_TRANSACTIONAL or shown.layout.names != entry.layout.names
+        )
 
     async def _publish(self, entry: Entry) -> None:
         problem = _TAKEN
@@ -412,7 +512,7 @@ class Keeper:
 
     def _report(self, entry: Entry, text: str) -> None:
         self._reported.add(entry.id)
-        self._host.log(f"the view {entry.name} is incomplete: {text}")
+        self._host.log(f"the view {entry.name} {_condition(entry)}: {text}")
 
     # Observation.
 
@@ -430,27 +530,20 @@ class Keeper:
         """Yield the metrics of the build's views."""
         for view in self._host.views.values():
             labels = (view.layout.definition.name,)
-            fill = self._fills.get(view.id)
+            census = self._censuses.get(view.id)
             yield metrics.ENTITY_VIEW_COMPLETE, labels, int(view.id in self._complete)
             if view.id in self._complete:
                 yield metrics.ENTITY_VIEW_UNFILLED, labels, 0
-            elif fill is not None and fill.count is not None:
-                yield metrics.ENTITY_VIEW_UNFILLED, labels, fill.count.stale
+            elif census and census.count and view.id in self._fills:
+                yield metrics.ENTITY_VIEW_UNFILLED, labels, census.count.unfilled
+            if census is None:
+                yield metrics.ENTITY_VIEW_OTHER_ROWS, labels, 0
+            elif census.count:
+                yield metrics.ENTITY_VIEW_OTHER_ROWS, labels, census.count.other
 
 
-def _is_obsolete(entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]) -> bool:
-    """Return whether the version of another build is of no use, not even to a rollback."""
-    written = {host.view_id for host in hosts}
-    if entry.id in written:
-        return False
-    # The next publication replaces the relation. Dropping it instead would lose its grants.
-    if entry.relation == entry.id and any(host.name == entry.name for host in hosts):
-        return False
-    # SQL clients may still query the former name of a view.
-    if entry.is_complete and entry.relation == entry.id:
-        return entry.age >= RETENTION
-    is_replaced = any(e.is_complete and e.type == entry.type and e.id in written for e in entries)
-    return entry.version is None or is_replaced or entry.age >= RETENTION
+def _condition(entry: Entry) -> str:
+    return "has rows of another build" if entry.is_served else "is incomplete"
 
 
 def _is_lock_timeout(error: StoreError) -> bool:

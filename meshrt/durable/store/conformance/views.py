@@ -18,6 +18,7 @@ from meshrt.durable.store.interface import (
     Column,
     StoreError,
     Version,
+    ViewChanges,
     ViewDefinition,
     encode_key,
 )
@@ -94,8 +95,8 @@ async def check_relation_of_an_incomplete_view_fails_until_it_is_replaced(nodes:
             rows = await store.select(f'SELECT count(*) FROM "order" {clause}')
             raise Violation("an error for an incomplete view without rows", rows)
     await view_catalogue.create(store, "Cart", CENTS._replace(columns=(Column("n", "Int", False),)))
-    # Without transactional DDL, a replacement takes two attempts.
-    for _ in range(2):
+    # Without transactional DDL, a replacement takes three attempts.
+    for _ in range(3):
         (new,) = [view for view in await view_catalogue.read(store) if view.id != old.id]
         await view_catalogue.publish(store, new)
     expect(await store.select('SELECT n FROM "order"'), [])
@@ -114,6 +115,7 @@ async def check_fill_of_a_view_finds_the_stale_rows_and_keeps_their_failures(nod
     node = await nodes.join(1)
     store = node.store
     changes = await published_view(store, "Cart", CENTS)
+    await view_catalogue.withdraw(store, *await view_catalogue.read(store))
     (view,) = await view_catalogue.read(store)
     keys = [b"scurrent", b"sdeleted", b"sorphan"]
     await node.apply(
@@ -125,7 +127,7 @@ async def check_fill_of_a_view_finds_the_stale_rows_and_keeps_their_failures(nod
     version = (await store.view(Version())).version.claims
     expect(await entity_removal.delete_entities(store, "Cart", [b"sdeleted"], {}, 0, version), True)
     expect(await _stale_keys(store, view), [b"sstale", b"sorphan"])
-    expect(await view_catalogue.count_page(store, view, view_catalogue.Count()), (2, 1, None))
+    expect(await view_catalogue.count_page(store, view, view_catalogue.Count()), (2, 1, 0, None))
     for error in "first", "a\0é":
         failures = [view_catalogue.Failure(key, error) for key in (b"scurrent", b"sstale")]
         await view_catalogue.record_failures(store, view, failures)
@@ -152,8 +154,6 @@ async def check_catalogue_has_the_hosts_the_use_and_the_problems_of_views(nodes:
 async def check_versions_of_a_view_share_a_table_with_changing_indexes(nodes: Nodes) -> None:
     node = await nodes.join(1)
     store = node.store
-    if not store.view_dialect().IS_TRANSACTIONAL:
-        return
     columns = Column("cents", "Int", False, "a1"), Column("note", "String", True, "b2")
     narrow = CENTS._replace(columns=columns[:1], indexes=(("cents",),))
     await view_catalogue.create(store, "Cart", narrow)
@@ -167,12 +167,49 @@ async def check_versions_of_a_view_share_a_table_with_changing_indexes(nodes: No
     changes = await published_view(store, "Cart", wide)
     await node.apply(states=[state(b"sa")], views=[changes._replace(rows=[(b"sa", (1, "é"))])])
     expect(await store.select('SELECT key, cents, note FROM "order"'), [("a", 1, "é")])
-    await view_catalogue.inherit(store, await read(narrow))
+    await view_catalogue.inherit(store, await read(narrow), await read(wide), is_mixed=False)
     view = await read(narrow)
     expect((view.table, view.is_served), (changes.layout.table, True))
     for indexes in {*view.indexes, ("key", *view.indexes[0])}, set():
         # The deadline of the check limits this wait.
         while not await view_catalogue.change_indexes(store, view, indexes):
             await trio.sleep(pace.POLL_INTERVAL)
-    await view_catalogue.publish(store, view, is_patient=True)
+    for _ in range(2):
+        await view_catalogue.publish(store, await read(narrow), is_patient=True)
     expect(await store.select('SELECT * FROM "order"'), [("a", 1)])
+
+
+async def check_version_writes_a_table_with_removed_columns_of_all_types(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    removed = [Column(type.lower(), type, False) for type in node.store.view_dialect().TYPES]
+    await view_catalogue.create(node.store, "Cart", CENTS._replace(columns=tuple(removed)))
+    changes = await published_view(node.store, "Cart", CENTS)
+    for cents in 1, 1, 2:
+        await node.apply(states=[state(b"sa")], views=[changes._replace(rows=[(b"sa", (cents,))])])
+    expect(await node.store.select('SELECT * FROM "order"'), [("a", 2)])
+
+
+async def check_view_with_rows_of_other_code_is_readable_and_mixed(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    store = node.store
+    old = await published_view(store, "Cart", CENTS)
+    await node.apply(states=[state(b"sa")], views=[old._replace(rows=[(b"sa", (1,))])])
+    columns = tuple(column._replace(digest="other") for column in CENTS.columns)
+    await view_catalogue.create(store, "Cart", CENTS._replace(columns=columns))
+
+    async def read() -> list[view_catalogue.Entry]:
+        return sorted(await view_catalogue.read(store), key=lambda view: view.id == old.id)
+
+    await view_catalogue.inherit(store, *await read(), is_mixed=True)
+    view, _ = await read()
+    new = ViewChanges(view.id, "Cart", view.layout, [(b"sb", (20,))])
+    await node.apply(states=[state(b"sb")], views=[new])
+    expect(await store.select('SELECT * FROM "order" ORDER BY key'), [("a", 1), ("b", 20)])
+    expect(await _stale_keys(store, view), [b"sa"])
+    expect(await view_catalogue.count_page(store, view, view_catalogue.Count()), (2, 0, 1, None))
+    await view_catalogue.mix(store, view)
+    for is_mixed in True, False:
+        # The first attempt is outdated.
+        await view_catalogue.unmix(store, view)
+        view, _ = await read()
+        expect((view.is_served, view.is_mixed), (True, is_mixed))

@@ -7,6 +7,7 @@ connection      serializable statements, which are repeated after a conflict
 commits         the statements of a commit
 expiry          the search for expired requests and old tombstones
 views           the tables and the relations of views
+view_indexes    changes to their indexes on CockroachDB
 schema_changes  DDL in the background
 store           the store
 transaction     snapshots, and imports in batches

@@ -172,6 +172,11 @@ class DistributedConnection(Connection):
         kind = {_DIVISION_BY_ZERO: UnmetCondition, _UNIQUE_VIOLATION: DuplicateKey}.get(state)
         return error if kind is None else kind(str(error))
 
+    def is_running(self) -> bool:
+        # This closes the connection after the answer, which is no failure of the server.
+        self._address = None
+        return super().is_running()
+
     def close(self) -> None:
         # A server that is cut off from the others still accepts connections.
         if self._connection is not None and self._address is not None:

@@ -29,8 +29,8 @@ _USUAL_DURATION: Final = 5.0
 # The seconds after which a change is abandoned, because its server may be cut off. They double.
 _FIRST_TIMEOUT: Final = 60.0
 
-# A conflict, or an object that another member has just created, renamed, changed or dropped.
-_LOST_RACE: Final = ("40", "42P01", "42P07", "42710", "23505", "XX000")
+# A conflict, or an object that another member is creating, renaming, changing or dropping.
+_LOST_RACE: Final = ("40", "42P01", "42P07", "42701", "42710", "23505", "55000", "XX000")
 
 
 class SchemaChanges(DistributedConnection):

@@ -5,12 +5,13 @@ the program exits. An interrupted one leaves an invalid index, which a later ste
 """
 
 import secrets
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from typing import Final
 
 import trio
 
 from meshrt.durable.store.interface import Index, StoreError, StoreUnavailable
+from meshrt.durable.store.statements import Row
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.store.view_tables import index_creation, quote
 lazy from meshrt.durable.store.postgres.connection import Connection
@@ -51,13 +52,14 @@ class IndexBuilder:
                 raise
             # Commits may have to update the invalid index, so it is dropped before the report.
             self._failure = error
-        if await self._store.select(_IS_BUILDING, self._table):
+        if (indexes := await self._indexes()) is None:
             return False
-        missing = {tuple(map(_truncated, index)) for index in wanted}
+        prefix = self._store.view_dialect().INDEX_PREFIX
+        missing = {tuple(map(self._stored_name, prefix + index)) for index in wanted}
         surplus = []
-        for name, is_valid, columns in await self._store.select(_INDEXES, self._table):
+        for name, is_valid, columns in indexes:
             if not is_valid:
-                await self._drop(name)
+                await self._start(self._removal(name))
                 return False
             if tuple(columns) not in missing:
                 surplus.append(name)
@@ -67,14 +69,25 @@ class IndexBuilder:
             raise failure
         # Queries may use the old index until its replacement exists.
         if missing:
-            name = f"CONCURRENTLY {self._table}_{secrets.randbits(47)}"
-            await self._start(index_creation(name, self._table, min(missing)))
+            await self._start(self._creation(f"{self._table}_{secrets.randbits(47)}", min(missing)))
         elif surplus:
-            await self._drop(surplus[0])
+            await self._start(self._removal(surplus[0]))
         return not missing and not surplus
 
-    async def _drop(self, index: str) -> None:
-        await self._start(f"DROP INDEX CONCURRENTLY IF EXISTS {quote(index)}")
+    async def _indexes(self) -> Sequence[Row] | None:
+        """Return the name, the validity and the columns of each index, or None during a build."""
+        if await self._store.select(_IS_BUILDING, self._table):
+            return None
+        return await self._store.select(_INDEXES, self._table)
+
+    def _stored_name(self, column: str) -> str:
+        return column.encode()[:_MAX_NAME_BYTES].decode(errors="ignore")
+
+    def _creation(self, name: str, index: Index) -> str:
+        return index_creation(f"CONCURRENTLY {name}", self._table, index)
+
+    def _removal(self, name: str) -> str:
+        return f"DROP INDEX CONCURRENTLY IF EXISTS {quote(name)}"
 
     async def _start(self, sql: str) -> None:
         with trio.move_on_after(_CONNECT_TIMEOUT):
@@ -86,7 +99,3 @@ class IndexBuilder:
     def close(self) -> None:
         """Close the connection."""
         self._connection.close()
-
-
-def _truncated(name: str) -> str:
-    return name.encode()[:_MAX_NAME_BYTES].decode(errors="ignore")

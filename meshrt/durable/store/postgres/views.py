@@ -58,6 +58,9 @@ EXCEPTION WHEN invalid_table_definition THEN
     ) || grants LOOP EXECUTE statement; END LOOP;
 END"""
 
+# Unlike `=`, this operator tells the decimals 1.5 and 1.50 apart.
+_DIFFERS: Final = "ROW({old})::record *<> ROW({new})::record"
+
 _GRANTEE: Final = "CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END"
 
 
@@ -86,8 +89,8 @@ class PostgresDialect(Dialect):
         FROM pg_class AS object
         WHERE relname = ({{name}})::name AND relnamespace = {POSTGRES_NAMESPACE})"""
     COLUMNS = """
-        SELECT attname::text FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0
-        ORDER BY attnum"""
+        SELECT attname::text FROM pg_attribute WHERE attrelid = to_regclass('{table}')
+        AND attnum > 0 ORDER BY attnum"""
     EXCLUSION = "PERFORM pg_advisory_xact_lock('_mesh_store_views'::regclass::oid::int, 0);"
     # Commits can queue behind the statement, and they wait for 100 ms.
     PATIENCE: Sequence[str] = ("SET LOCAL lock_timeout = 50",)
@@ -152,8 +155,9 @@ def _parts(layout: ViewLayout, first: int, guard: str) -> tuple[str, str, list[t
     definition = layout.definition
     types = [definition.key_type or "Int", "Bytes", *[c.type for c in definition.columns]]
     arrays = ", ".join(f"${first + n}::{POSTGRES.TYPES[t]}[]" for n, t in enumerate(types, 1))
+    rows = f"SELECT *{{unused}} FROM unnest({arrays}) WHERE {guard}"
     return (
-        view_tables.upsert_of(layout, f"SELECT *{{unused}} FROM unnest({arrays}) WHERE {guard}"),
+        view_tables.upsert_of(layout, rows, _DIFFERS),
         f"DELETE FROM {table_name(layout.table)} WHERE {guard} AND key = ANY(${first})",
         [{"Int": int, "Bytes": bytes}.get(name, str) for name in types],
     )

@@ -44,7 +44,7 @@ async def advance(store: SqlStore, table: str, wanted: Collection[Index]) -> boo
         if present == set(wanted):
             return True
         prefix = f"{table}_v{version}"
-        names = await store.select(store.view_dialect().COLUMNS, table)
+        names = await store.select(store.view_dialect().COLUMNS.format(table=table))
         statements = [
             f"CREATE TABLE {copy} {columns[table]}",
             *[index_creation(f"{prefix}_{n}", copy, i) for n, i in enumerate(sorted(wanted))],

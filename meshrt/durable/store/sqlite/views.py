@@ -48,7 +48,7 @@ class _Sqlite(Dialect):
             AND object.sql LIKE '% {PREFIX}' || id), 0)
         FROM sqlite_master AS object
         WHERE object.name = {{name}} COLLATE NOCASE AND object.type <> 'trigger')"""
-    COLUMNS = "SELECT name FROM pragma_table_info($1) ORDER BY cid"
+    COLUMNS = "SELECT name FROM pragma_table_info('{table}') ORDER BY cid"
     DROPS_IN_PAGES = True
     _CONVERSIONS: Final[Conversions] = {"Decimal": _number, "DateTime": _timestamp}
 
@@ -85,7 +85,9 @@ class _Sqlite(Dialect):
 @lru_cache(maxsize=64)
 def _upsert(layout: ViewLayout) -> str:
     marks = ", ?" * len(layout.definition.columns)
-    return view_tables.upsert_of(layout, f"VALUES (?, ?{marks}{{unused}})")
+    return view_tables.upsert_of(
+        layout, f"VALUES (?, ?{marks}{{unused}})", "({old}) IS NOT ({new})"
+    )
 
 
 SQLITE: Final = _Sqlite()

@@ -17,6 +17,8 @@ from meshrt.durable.entities import runtime, view_waits
 from meshrt.durable.entities.database import DATABASE
 from meshrt.durable.entities.definition import EntityType
 from meshrt.durable.entities.rules.view import View
+from meshrt.durable.entities.views.keeper import Keeper
+from meshrt.durable.store import pools
 from meshrt.process.api import Process, Suspending
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.reason import KILLED
@@ -476,12 +478,41 @@ def test_query_never_omits_a_column_that_is_not_filled_yet(store: str) -> None:
 
     def main(me: Process) -> Steps:
         assert (yield from value(me, "SELECT count(*) * sum(number) FROM tally")) == "1"
+        assert (yield from query(me, 2, 'SELECT "number" FROM "tally" WHERE key = 1')) == "1"
         for selection in ("*", "t.*", "extra", '"extra"'):
             # A handler does not wait for the fill.
             error = yield from query(me, 2, f'SELECT {selection} FROM "tally" AS t')
             assert error.startswith("the view tally is incomplete")
 
     result_of(main)
+
+
+@pytest.mark.external
+@pytest.mark.parametrize("store", ["postgres"], indirect=True)
+def test_handler_waits_while_distributed_sql_replaces_the_relation(
+    store: str, postgres: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_STORE", distributed(postgres))
+    add, report = define_counter_with_view("count")
+    renamings = ["ALTER VIEW spare RENAME TO tally"]
+
+    def lacks_relation(error: str, name: str) -> bool:
+        if not (is_missing := pools.lacks_relation(error, name)) or not renamings:
+            return is_missing
+        database.execute(renamings.pop())
+        return is_missing
+
+    def main(me: Process) -> Steps:
+        yield from add(me, 1)
+        assert (yield from value(me, "SELECT sum(count) FROM tally")) == "1"
+        # The test renames the relation, so the member must not create another one.
+        monkeypatch.setattr(Keeper, "_needs_relation", lambda *_: False)
+        database.execute("ALTER VIEW tally RENAME TO spare")
+        return (yield from report(me, 1))
+
+    monkeypatch.setattr(view_waits, "lacks_relation", lacks_relation)
+    with pytest.importorskip("psycopg").connect(postgres, autocommit=True) as database:
+        assert result_of(main) == "1" and not renamings
 
 
 @pytest.mark.slow

@@ -17,7 +17,13 @@ from meshrt.durable.store.opening import postgres_url
 from meshrt.durable.store.queries import view_catalogue
 from tests.support.postgres import databases
 from tests.unit.durable.entities.entity_cluster import Node, complete
-from tests.unit.durable.entities.view_cluster import Blocking, ViewCluster, logged, order, rewritten
+from tests.unit.durable.entities.view_cluster import (
+    Blocking,
+    DistributedCluster,
+    ViewCluster,
+    order,
+    rewritten,
+)
 
 pytestmark = pytest.mark.external
 
@@ -27,11 +33,6 @@ AND table_name ~ '_view_[0-9]|^order' ORDER BY 1"""
 _READERS = """
 SELECT lower(grantee) FROM information_schema.table_privileges
 WHERE table_name = 'order' AND lower(grantee) = 'public'"""
-
-
-class DistributedCluster(ViewCluster):
-    def change(self, sql: str, *parameters: object) -> None:
-        complete(self.store.transact((sql, parameters)))
 
 
 @pytest.fixture(params=["cockroach", "postgres"])
@@ -111,8 +112,11 @@ def test_change_survives_a_crash_after_each_statement_and_ignores_late_messages(
     def is_replaced() -> bool:
         # A query that fails closes the connection, so this one uses another.
         result = reader.exec_(b'SELECT cents FROM "order"')
-        assert result.error_message or (result.ntuples, result.get_value(0, 0)) == (1, b"3")
-        return not result.error_message and is_tidy(cluster)
+        if result.error_message:
+            assert b'relation "order" does not exist' in result.error_message
+            return False
+        assert result.ntuples == 1 and result.get_value(0, 0) in (b"2", b"3")
+        return result.get_value(0, 0) == b"3" and is_tidy(cluster)
 
     monkeypatch.setattr(SchemaChanges, "begin", crash)
     cluster.put(node := cluster.admitted("a", order(2)), x=1)
@@ -170,25 +174,21 @@ def test_members_that_change_a_view_together_leave_one_table_and_one_relation(
     assert cluster.rows() == {"x": 3} and cluster.select(_READERS) == [("public",)]
 
 
-def test_open_transactions_delay_only_the_replacement(
-    cluster: ViewCluster, client: Any, monkeypatch: pytest.MonkeyPatch
+def test_open_transactions_and_dependent_views_do_not_delay_other_code(
+    cluster: ViewCluster, client: Any
 ) -> None:
     cluster.put(node := cluster.admitted("a", order(2)), x=1)
+    cluster.change('CREATE VIEW report AS SELECT cents FROM "order"')
     databases.run(client, "BEGIN; CREATE TABLE unrelated (n bigint)")
     assert [status.is_complete for status in cluster.statuses()] == [True]
     databases.run(client, 'ROLLBACK; BEGIN; SELECT * FROM "order"')
-    node = replace(cluster, node, order(3))
-    with monkeypatch.context() as impatient:
-        impatient.setattr(schema_changes, "_USUAL_DURATION", 0.3)
-        cluster.until(logged(node, "it waits for a query or an open transaction"))
-        cluster.put(node, x=2)
+    replace(cluster, node, order(3))
+    assert cluster.published() == {"x": 3} and cluster.select("SELECT * FROM report") == [(3,)]
     databases.run(client, "ROLLBACK")
-    cluster.until(lambda: cluster.statuses()[0].is_complete)
-    assert cluster.rows() == {"x": 6}
 
 
 def test_dependent_view_is_named_as_the_obstacle(cluster: ViewCluster) -> None:
-    cluster.put(node := cluster.admitted("a", order(2)), x=1)
+    cluster.put(node := cluster.admitted("a", order(2, columns=("cents", "extra"))), x=1)
     cluster.change('CREATE VIEW report AS SELECT cents FROM "order"')
     node = replace(cluster, node, order(3))
     cluster.until(lambda: any("report" in line and "Drop those" in line for line in node.log))
@@ -204,5 +204,5 @@ def test_replacement_gets_no_default_privileges(cluster: ViewCluster) -> None:
     cluster.change("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC")
     node = cluster.admitted("a", order(2))
     cluster.change('REVOKE ALL ON "order" FROM PUBLIC')
-    replace(cluster, node, order(3))
+    replace(cluster, node, order(3, columns=("cents", "extra")))
     assert cluster.published() == {} and not cluster.select(_READERS)

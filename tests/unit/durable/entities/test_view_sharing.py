@@ -8,9 +8,9 @@ import pytest
 from meshrt.durable.entities.rules.turn import Behaviour
 from meshrt.durable.entities.rules.view import View
 from meshrt.durable.entities.views import keeper
+from meshrt.durable.entities.views.versions import RETENTION
 from meshrt.durable.store.interface import StoreError, StoreUnavailable
 from meshrt.durable.store.postgres.store import PostgresStore
-from meshrt.durable.store.postgres.views import POSTGRES
 from meshrt.durable.store.queries import view_catalogue
 from meshrt.durable.store.sqlite import view_indexes
 from meshrt.values import NONE
@@ -89,19 +89,6 @@ def is_served(cluster: ViewCluster) -> bool:
     return all(view.is_served for view in complete(view_catalogue.read(cluster.store)))
 
 
-def indexed(cluster: ViewCluster) -> list[str]:
-    """Return the columns of the indexes of the only view's table, with "?" for an invalid one."""
-    (id,) = {view.table for view in complete(view_catalogue.read(cluster.store))}
-    sql = (
-        f"SELECT sql FROM sqlite_master WHERE type = 'index' AND tbl_name = '_mesh_store_view_{id}'"
-    )
-    if cluster.store.view_dialect() is POSTGRES:
-        sql = f"""SELECT CASE WHEN indisvalid THEN pg_get_indexdef(indexrelid) ELSE '?' END
-            FROM pg_index WHERE indrelid = '_mesh_store_view_{id}'::regclass"""
-    texts = [text or "" for (text,) in cluster.select(sql)]
-    return [column for column in (*FACTORS, "?") for text in texts if column in text]
-
-
 @pytest.mark.parametrize("is_rolled_back", [False, True])
 def test_index_changes_without_a_fill_or_a_failed_query(
     cluster: ViewCluster, is_rolled_back: bool
@@ -112,13 +99,13 @@ def test_index_changes_without_a_fill_or_a_failed_query(
     def has_both() -> bool:
         request = cluster.random.choice([["delete"], ["put", 7], ["put", 8]])
         old.call(("Order", cluster.random.choice([*MANY])), *request)
-        return indexed(cluster) == ["cents", "tax"]
+        return cluster.indexed() == ["cents", "tax"]
 
     serve_until(cluster, has_both)
     assert [status.is_complete for status in cluster.statuses()] == [True]
     cluster.stop(new if is_rolled_back else old)
     remaining = ["cents" if is_rolled_back else "tax"]
-    serve_until(cluster, lambda: indexed(cluster) == remaining and cluster.versions() == 1)
+    serve_until(cluster, lambda: cluster.indexed() == remaining and cluster.versions() == 1)
     assert not rewritten(old) and not rewritten(new)
     (status,) = cluster.statuses()
     assert status.filled == status.total
@@ -159,7 +146,7 @@ def test_reordered_columns_change_places_after_the_upgrade(cluster: ViewCluster)
 
 def test_renamed_view_has_both_names_for_an_hour(cluster: ViewCluster) -> None:
     cluster.put(old := cluster.admitted("a", build("cents")), **MANY)
-    an_hour_passes = f"UPDATE _mesh_store_views SET used = used - {keeper.RETENTION}"
+    an_hour_passes = f"UPDATE _mesh_store_views SET used = used - {RETENTION}"
     cluster.change(an_hour_passes)
     cluster.stop(old)
     new = join(cluster, "b", build("cents", name="sale"))
@@ -187,8 +174,7 @@ def test_version_does_not_inherit_from_one_that_was_withdrawn_since(cluster: Vie
     complete(view_catalogue.create(store, "Order", view.definition))
     narrow, wide = sorted(complete(view_catalogue.read(store)), key=lambda v: v.is_complete)
     complete(view_catalogue.withdraw(store, wide))
-    (narrow,) = [entry for entry in complete(view_catalogue.read(store)) if entry.id == narrow.id]
-    complete(view_catalogue.inherit(store, narrow))
+    complete(view_catalogue.inherit(store, narrow, wide, is_mixed=False))
     assert not cluster.select("SELECT 1 FROM _mesh_store_views WHERE complete = 1")
 
 
@@ -230,14 +216,14 @@ def test_each_column_is_right_or_fails_during_random_deployments(seed: int) -> N
             answers(cluster, "tax")
             and len(cluster.select(tables)) == 1
             and len(cluster.select("SELECT DISTINCT table_id FROM _mesh_store_views")) == 1
-            and indexed(cluster) == ["tax"]
+            and cluster.indexed() == ["tax"]
         )
     )
     cluster.close()
 
 
 @on_postgres
-@pytest.mark.parametrize("columns", ["cents", "cents tax fee"])
+@pytest.mark.parametrize("columns", ["cents", "fee cents tax"])
 @pytest.mark.parametrize("is_endless", [False, True])
 def test_change_of_columns_waits_for_a_reader_until_a_deadline(
     cluster: ViewCluster,
@@ -253,13 +239,15 @@ def test_change_of_columns_waits_for_a_reader_until_a_deadline(
     serve_until(cluster, logged(new, "waits for a query or an open transaction"))
     if is_endless:
         cluster.until(new.writer.admission.is_complete)
-        assert not answers(cluster, "tax")
+        # The relation cannot lose a column meanwhile, but a new one can wait.
+        assert answers(cluster, "tax") == ("tax" in columns) and not answers(cluster, "fee")
+        cluster.put(new, x=4, y=5, z=6)
     databases.run(reader, "ROLLBACK")
     reader.finish()
     if not is_endless:
         serve_until(cluster, new.writer.admission.is_complete)
     cluster.stop(old)
-    assert cluster.published() == {"x": 2}
+    cluster.until(lambda: all(answers(cluster, column) for column in columns.split()))
 
 
 @on_postgres
@@ -271,7 +259,7 @@ def test_slow_index_delays_no_commit_and_is_repeated_after_a_failure(
     reader = databases.connect(postgres)
     databases.run(reader, 'BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE "order"')
     new = join(cluster, "b", build("cents", "cents"))
-    serve_until(cluster, lambda: indexed(cluster) == ["?"])
+    serve_until(cluster, lambda: cluster.indexed() == ["?"])
     cluster.put(new, x=2)
     cluster.select(
         "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_progress_create_index "
@@ -280,4 +268,4 @@ def test_slow_index_delays_no_commit_and_is_repeated_after_a_failure(
     reader.finish()
     serve_until(cluster, logged(new, "the indexes of the view order cannot be changed"))
     serve_until(cluster, logged(new, "the indexes of the view order are complete"))
-    assert indexed(cluster) == ["cents"]
+    assert cluster.indexed() == ["cents"]

@@ -9,6 +9,7 @@ from meshrt.durable.entities.admin.views import ViewStatus
 from meshrt.durable.entities.rules import rewrites
 from meshrt.durable.entities.rules.protocol import OK, REFUSED
 from meshrt.durable.entities.views import keeper
+from meshrt.durable.entities.views.versions import RETENTION
 from meshrt.durable.store.interface import StoreFailure, StoreUnavailable, encode_key
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.postgres.views import POSTGRES
@@ -97,21 +98,22 @@ def test_short_rollback_refills_only_the_rows_that_it_has_touched(cluster: ViewC
     assert rewritten(node) == [encode_key(key) for key in ("added", "k01", "k02")]
 
 
-def test_changed_view_replaces_the_old_one_whose_table_is_then_dropped(
-    cluster: ViewCluster,
+def test_view_that_does_not_fit_the_table_gets_a_new_one_and_the_old_one_is_dropped(
+    cluster: ViewCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(view_catalogue, "_MAX_COLUMNS", 4)
     old = cluster.admitted("a", order(2))
     cluster.put(old, **MANY)
     ((old_id,),) = cluster.select("SELECT id FROM _mesh_store_views")
     new = cluster.admitted("b", order(3, columns=("xmin", "cents", "group")))
     assert cluster.rows() is None
-    cluster.change(f"UPDATE _mesh_store_views SET used = used - {keeper.RETENTION}")
+    cluster.change(f"UPDATE _mesh_store_views SET used = used - {RETENTION}")
     cluster.run(1)
     # The old build still writes its table.
     cluster.put(old, **{key: value * 2 for key, value in MANY.items()})
     assert [view.waiting_for for view in cluster.statuses()] in ([["a"], ["b"]], [["b"], ["a"]])
     assert cluster.select(f"SELECT count(*) > 0 FROM _mesh_store_view_{old_id}") == [(True,)]
-    cluster.change(f"UPDATE _mesh_store_views SET used = used + {keeper.RETENTION}")
+    cluster.change(f"UPDATE _mesh_store_views SET used = used + {RETENTION}")
     cluster.stop(old)
     assert cluster.published() == cluster.expected(3) and len(cluster.statuses()) == 1
     cluster.until(lambda: cluster.versions() == 1)
@@ -120,7 +122,7 @@ def test_changed_view_replaces_the_old_one_whose_table_is_then_dropped(
     new = replace(cluster, new, order())
     cluster.run(0.5)
     assert cluster.versions() == 1
-    cluster.change(f"UPDATE _mesh_store_views SET used = used - {keeper.RETENTION}")
+    cluster.change(f"UPDATE _mesh_store_views SET used = used - {RETENTION}")
     cluster.until(lambda: cluster.versions() == 0)
     cluster.change('CREATE TABLE "order" (cents bigint)')
 
@@ -164,7 +166,7 @@ def test_failing_entities_are_named_until_they_are_repaired(cluster: ViewCluster
         (b"sk05", "cannot show 5"),
         (b"sk19", "the stored st"),
     ]
-    assert [value for *_, value in node.views.samples()] == [0, 3]
+    assert [value for *_, value in node.views.samples()] == [0, 3, 0]
     # A failed turn is not repeated by each pass, and does not keep a script alive.
     cluster.until(lambda: not node.views.delays_exit, 1)
     assert rewritten(node).count(b"sk04") == 1
@@ -181,7 +183,7 @@ def test_status_shows_the_last_version_after_all_programs_have_stopped(
     node = cluster.admitted("a", order(2))
     cluster.put(node, x=1, y=2)
     node = replace(cluster, node, order(2, panics_at=[1]))
-    cluster.until(lambda: cluster.statuses()[0].failing and cluster.statuses()[0].filled == 1)
+    cluster.until(lambda: cluster.statuses()[0].failing and cluster.statuses()[0].other_build == 1)
     (status,) = cluster.statuses()
     cluster.stop(node)
     assert cluster.statuses() == [status._replace(is_hosted=False)]
@@ -231,7 +233,7 @@ def test_publication_relies_only_on_durable_reads(memory: ViewCluster) -> None:
     assert list(members.values()) == [node.host.membership.me.id] * 2
 
 
-def test_evicted_member_whose_table_is_gone_joins_with_a_new_one(cluster: ViewCluster) -> None:
+def test_evicted_member_whose_version_is_gone_joins_with_a_new_one(cluster: ViewCluster) -> None:
     old = cluster.admitted("a", order(2))
     cluster.put(old, x=1)
     old.call(("Order", "x"), "put", 5)
@@ -240,7 +242,7 @@ def test_evicted_member_whose_table_is_gone_joins_with_a_new_one(cluster: ViewCl
     assert cluster.published() == {"x": 3}
     cluster.until(lambda: cluster.versions() == 1)
     old.is_paused = False
-    cluster.until(lambda: cluster.rows() is None)
+    cluster.until(lambda: cluster.versions() == 2 and old.writer.admission.is_complete())
     cluster.stop(new)
     assert cluster.published() == {"x": 2}
 
@@ -334,14 +336,19 @@ def test_query_is_right_or_fails_during_random_deployments_and_faults(seed: int)
                     node.call(("Order", f"k{random.randrange(20)}"), *request, timeout=1)
                 cluster.tick()
                 if (rows := cluster.rows()) is not None:
-                    assert rows in (cluster.expected(2), cluster.expected(3))
+                    first, second = cluster.expected(2), cluster.expected(3)
+                    assert rows.keys() == first.keys()
+                    assert all(value in (first[key], second[key]) for key, value in rows.items())
     for node in cluster.nodes.values():
         node.is_paused = False
     cluster.until(lambda: cluster.rows() == cluster.expected(2) and cluster.versions() == 1)
     cluster.close()
 
 
-def test_open_transaction_delays_only_the_replacement(server: ViewCluster, reader: Any) -> None:
+def test_open_transaction_delays_only_a_new_column(
+    server: ViewCluster, reader: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(keeper, "_PATIENCE", 0.5)
     node = server.admitted("a", order(2))
     server.put(node, x=1)
     server.change('GRANT SELECT ON "order" TO PUBLIC')
@@ -349,10 +356,10 @@ def test_open_transaction_delays_only_the_replacement(server: ViewCluster, reade
     server.put(node, x=2)
     node = replace(server, node, order(3, columns=("extra", "cents")))
     server.put(node, x=3)
-    server.until(logged(node, "it waits for a query or an open transaction"))
-    assert b"the view order is incomplete" in reader.exec_(b'TABLE "order"').error_message
+    server.until(logged(node, "lacks its new columns: it waits for a query or an open transaction"))
+    assert server.rows() == {"x": 9}
     databases.run(reader, "ROLLBACK")
-    assert server.published() == {"x": 9}
+    server.until(lambda: server.select('TABLE "order"') == [("x", 9, 9)])
     assert server.select("""SELECT has_table_privilege('public', '"order"', 'SELECT')""")[0][0]
     assert b"cannot delete from view" in reader.exec_(b'DELETE FROM "order"').error_message
 
@@ -377,7 +384,7 @@ def test_relation_keeps_its_grants_during_a_long_fill(server: ViewCluster) -> No
     server.change('GRANT SELECT ON "order" TO PUBLIC')
     server.change("UPDATE _mesh_store_states SET checksum = checksum + 1")
     node = replace(server, node, order(3))
-    server.change(f"UPDATE _mesh_store_views SET used = used - {keeper.RETENTION}")
+    server.change(f"UPDATE _mesh_store_views SET used = used - {RETENTION}")
     server.run(0.5)
     server.change("UPDATE _mesh_store_states SET checksum = checksum - 1")
     replace(server, node, order(3))

@@ -12,9 +12,12 @@ from meshrt.durable.entities.admin.views import ViewStatus, view_status
 from meshrt.durable.entities.rules.protocol import OK
 from meshrt.durable.entities.rules.turn import Behaviour
 from meshrt.durable.entities.rules.view import View
+from meshrt.durable.store.distributed.views import COCKROACH
 from meshrt.durable.store.interface import StoreError, decode_key
 from meshrt.durable.store.queries import view_catalogue
+from meshrt.durable.store.sqlite.views import SQLITE
 from meshrt.durable.store.tables import SqlStore
+from meshrt.durable.store.view_tables import table_name
 from meshrt.values import NONE
 from meshrt.values.panic import Panic
 from tests.unit.durable.entities.entity_cluster import Cluster, Node, behaviour, complete
@@ -50,8 +53,8 @@ def order(
 
     build = behaviour(type, 0, put=lambda _turn, _state, value: (value, value), delete=_delete)
     if factor:
-        typed = [(name, "Int", False) for name in columns]
         digest = f"{factor} {panics_at}"
+        typed = [(name, "Int", False, digest) for name in columns]
         build.view = View("order", view, key_type="String", columns=typed, digest=digest)
     return build
 
@@ -100,7 +103,8 @@ class ViewCluster(Cluster):
             node.call((type, key), *(["delete"] if value is None else ["put", value]))
             for key, value in values.items()
         ]
-        assert [self.outcome(call)[0] for call in calls] == [OK] * len(calls)
+        outcomes = [self.outcome(call) for call in calls]
+        assert all(outcome[0] == OK for outcome in outcomes), (outcomes, node.log)
 
     def admitted(self, name: str, *types: Behaviour) -> Node:
         """Start a node, and run until it is admitted."""
@@ -120,14 +124,15 @@ class ViewCluster(Cluster):
         complete(self.store.select(sql, *parameters))
 
     def published(self) -> dict[str, int] | None:
-        """Run until the relation can be queried, and return its rows."""
+        """Run until a member's view is served and needs no fill, and return the relation."""
         self.until(self._is_published)
         return self.rows()
 
     def _is_published(self) -> bool:
         # A query that fails closes a connection to PostgreSQL, so polling it would be slow.
         views = complete(view_catalogue.read(self.store))
-        return any(view.is_complete and view.relation == view.id for view in views)
+        written = {host.view_id for host in complete(view_catalogue.read_hosts(self.store))}
+        return any(view.is_final and view.is_served and view.id in written for view in views)
 
     def statuses(self) -> list[ViewStatus]:
         return list(complete(view_status(self.store)))
@@ -135,6 +140,26 @@ class ViewCluster(Cluster):
     def versions(self) -> int:
         """Return the number of views in the catalogue."""
         return len(self.select("SELECT id FROM _mesh_store_views"))
+
+    def indexed(self) -> list[str]:
+        """Return the columns of the indexes of the only view's table, or "?" for an invalid one."""
+        (table,) = {table_name(view.table) for view in complete(view_catalogue.read(self.store))}
+        dialect = self.store.view_dialect()
+        sql = f"""SELECT CASE WHEN indisvalid THEN pg_get_indexdef(indexrelid) ELSE '?' END
+            FROM pg_index WHERE indrelid = '{table}'::regclass"""
+        if dialect is SQLITE:
+            sql = f"SELECT sql FROM sqlite_master WHERE type = 'index' AND tbl_name = '{table}'"
+        elif dialect is COCKROACH:
+            sql = f"SELECT indexdef FROM pg_indexes WHERE tablename = '{table}'"
+        texts = [text or "" for (text,) in complete(self.store.introspect(sql))]
+        return [name for name in ("cents", "tax", "fee", "?") for text in texts if name in text]
+
+
+class DistributedCluster(ViewCluster):
+    """A cluster on distributed SQL, whose queries cannot write."""
+
+    def change(self, sql: str, *parameters: object) -> None:
+        complete(self.store.transact((sql, parameters)))
 
 
 def logged(node: Node, text: str) -> Callable[[], bool]:

@@ -12,16 +12,29 @@ end
 """
 
 
-def test_change_of_a_view_is_staged() -> None:
+def test_added_or_removed_view_is_staged() -> None:
     without = edited(WITH_VIEW, "fn view", "# fn view")
-    for old, new, change in [
-        (without, WITH_VIEW, "added"),
-        (WITH_VIEW, without, "removed"),
-        (WITH_VIEW, edited(WITH_VIEW, "100", "1000"), "changed"),
-    ]:
+    for old, new, change in [(without, WITH_VIEW, "added"), (WITH_VIEW, without, "removed")]:
         (text,) = compare(old, new)
         assert text.startswith("staged: view balance of ") and text.endswith(change)
+
+
+def test_changed_code_of_a_column_is_safe() -> None:
+    (text,) = compare(WITH_VIEW, edited(WITH_VIEW, "100", "1000"))
+    assert text.startswith("safe: the code of column cents of view balance of ")
     assert compare(WITH_VIEW, edited(WITH_VIEW, "scaled", "in_cents")) == []
+
+
+def test_changed_type_of_a_column_is_staged() -> None:
+    optional = edited(edited(WITH_VIEW, "Int end", "Int? end"), "scaled(n) }", "Some(n) }")
+    (text,) = compare(WITH_VIEW, optional)
+    assert text.startswith("staged: column cents of ") and text.endswith("from Int to Int?")
+
+
+def test_new_upgrade_does_not_change_the_view() -> None:
+    upgrade = "fn upgrade(old :: Balance) = old.cents\n  fn view"
+    (text,) = compare(WITH_VIEW, edited(WITH_VIEW, "fn view", upgrade))
+    assert text.startswith("safe: upgrade of ")
 
 
 def test_change_that_keeps_the_rows_is_safe() -> None:
@@ -36,5 +49,8 @@ def test_added_or_removed_column_is_staged_alone() -> None:
     for old, new, change in [(WITH_VIEW, wide, "added"), (wide, WITH_VIEW, "removed")]:
         (text,) = compare(old, new)
         assert text.startswith("staged: column tax of view balance") and text.endswith(change)
-    (text,) = compare(wide, edited(wide, "tax", "fee"))
-    assert text.startswith("staged: view balance of ") and text.endswith("changed")
+    renamed = compare(wide, edited(wide, "tax", "fee"))
+    assert [text.partition(" of ")[0] for text in renamed] == [
+        "staged: column fee",
+        "staged: column tax",
+    ]

@@ -310,8 +310,8 @@ def test_views_shows_the_progress_and_its_obstacles(program: Program) -> None:
     assert status == 1
     assert [line.split() for line in text.splitlines()] == [
         ["views:"],
-        ["name", "type", "complete", "filled", "total", "waiting_for", "problem"],
-        ["order", CART, "false", "1", "3", "a", *NOT_HOSTED.split()],
+        ["name", "type", "complete", "filled", "total", "other_build", "waiting_for", "problem"],
+        ["order", CART, "false", "1", "3", "0", "a", *NOT_HOSTED.split()],
         ["failed:"],
         ["view", "type", "key", "error"],
         ["order", CART, '"b"', "no\\0"],
