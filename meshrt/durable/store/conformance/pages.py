@@ -6,8 +6,8 @@ from functools import partial
 from meshrt.durable.store.conformance.checking import expect, expect_failure
 from meshrt.durable.store.conformance.nodes import Node, Nodes
 from meshrt.durable.store.conformance.rows import entry, page, state
-from meshrt.durable.store.interface import PAGES, READ_BYTES, JournalRange, JournalRow
-from meshrt.durable.store.queries import state_table
+from meshrt.durable.store.interface import PAGES, READ_BYTES, JournalRange, JournalRow, Version
+from meshrt.durable.store.queries import entity_removal, state_table
 
 
 def _ids(ids: Iterable[int], key: bytes = b"k") -> list[tuple[str, bytes, str, int]]:
@@ -72,6 +72,14 @@ async def check_cleared_entity_keeps_only_the_pages_of_the_same_commit(nodes: No
     await node.apply(cleared=cleared, pages=new, dropped_pages=_ids([3]))
     expect(await _stored(node), new)
     await node.apply(cleared=cleared, states=[state(b"k", None)])
+    expect((await _stored(node), await _stored(node, b"z")), ([], [page(1, key=b"z")]))
+
+
+async def check_deletion_by_an_operator_removes_the_pages(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.apply(states=[state(b"k")], pages=[page(1), page(2), page(1, key=b"z")])
+    version = (await node.store.view(Version())).version.claims
+    expect(await entity_removal.delete_entities(node.store, "Cart", [b"k"], {}, 0, version), True)
     expect((await _stored(node), await _stored(node, b"z")), ([], [page(1, key=b"z")]))
 
 
