@@ -63,6 +63,8 @@ from meshrt.values.failure import Cause, Failure
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.cluster.sharding.observation import ShardedKeys
 
+__mesh_preload__ = ("meshrt.cluster.sharding.observation",)
+
 
 def program_driver() -> Driver:
     """Return the driver of the running program, creating it on first use."""

@@ -33,7 +33,16 @@ from meshrt.process.observe.runtime_metrics import batches
 from meshrt.values.panic import Panic
 
 
-class _TurnCounter(EntityInstrument):
+class _TurnListener(EntityInstrument):
+    def turn_finished(self, turn: Turn) -> None:
+        if not turn.request.type.startswith(INTERNAL_PREFIX):
+            _TURNS.add(turn.address)
+
+
+_LISTENER: Final = _TurnListener()
+
+
+class _TurnCounter:
     """The turns of each entity in the last one to two seconds, while the node is observed.
 
     A short turn rarely gets a sample of the CPU, so the samples alone cannot rank such entities.
@@ -45,22 +54,22 @@ class _TurnCounter(EntityInstrument):
     def keep_counting(self) -> None:
         """Count for another `IDLE_TIMEOUT`."""
         self._queried_at = monotonic()
-        if self not in INSTRUMENTS:
-            INSTRUMENTS.append(self)
+        if _LISTENER not in INSTRUMENTS:
+            INSTRUMENTS.append(_LISTENER)
             self._latest_since = self._queried_at
             self._rotate(None)
 
     def clear(self) -> None:
         """Stop counting."""
-        if self in INSTRUMENTS:
-            INSTRUMENTS.remove(self)
+        if _LISTENER in INSTRUMENTS:
+            INSTRUMENTS.remove(_LISTENER)
         self._queried_at = self._earlier_since = self._latest_since = 0.0
         self._earlier: Counter[Address] = Counter()
         self._latest: Counter[Address] = Counter()
 
-    def turn_finished(self, turn: Turn) -> None:
-        if not turn.request.type.startswith(INTERNAL_PREFIX):
-            self._latest[turn.address] += 1
+    def add(self, address: Address) -> None:
+        """Count a turn of an entity."""
+        self._latest[address] += 1
 
     def rate(self, address: Address) -> float | None:
         """Return the turns of an entity per second, or None if counting has just begun."""

@@ -52,6 +52,8 @@ from meshrt.values.preemption_marks import preemptible_passthrough
 lazy from meshrt.durable.entities.observation import EntityKeys
 lazy from meshrt.process.lazy_globals import evaluate_all
 
+__mesh_preload__ = ("meshrt.durable.entities.observation",)
+
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
 
