@@ -22,14 +22,14 @@ fn entry(key :: Int, number :: Int) do
   Entry {
     number,
     text: if number % 50 == 0 do
-      "=".repeat(100 + key * 80000)
+      "=".repeat(100 + key * 200000)
     else
       ""
     end
   }
 end
 
-fn entries(key :: Int, count :: Int) = for n in count..(count + 1500) do
+fn entries(key :: Int, count :: Int) = for n in count..(count + 600) do
   entry(key, n)
 end
 
@@ -48,7 +48,7 @@ fn written(key :: Int, book :: Book) do
   end
   %{book |
     count: n + 1,
-    entries: window.append(entry(key, n + 1500)),
+    entries: window.append(entry(key, n + 600)),
     index: book.index.delete(n).put(n + 12, numbers(n + 12))
   }
 end

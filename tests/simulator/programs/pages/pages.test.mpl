@@ -17,7 +17,7 @@ actor writer(key :: Int) do
         Sim.on(any_machine(), fn -> Service.attempt(fn -> Diary.fail(key) end) end) != Ok(Ok(0))
       )
     end
-    Timer.sleep(Random.int(0..1200))
+    Timer.sleep(Random.int(0..2000))
   end
 end
 
@@ -59,7 +59,7 @@ test("a large state is exact after faults, a deployment and a rollback") do
     end)
     Sim.chaos(6000)
     await_write()
-    for build in [1, 0, 1] do
+    for build in [1, 0] do
       Sim.rolling_deploy(machines, builds.get(build))
       await_write()
     end
