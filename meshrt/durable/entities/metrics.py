@@ -28,6 +28,8 @@ def record_commit(batch: Batch, seconds: float) -> None:
     """Record a batch of turns that the store has confirmed after `seconds`."""
     metrics.ENTITY_COMMIT.observe((), seconds)
     metrics.ENTITY_BATCH.observe((), sum([len(turns) for _, turns in batch.turns]))
+    for page in batch.pages:
+        metrics.ENTITY_PAGES.add((page.type,))
     for message, _ in batch.failed:
         metrics.ENTITY_FAILED.add((message.type,))
 
@@ -47,6 +49,7 @@ def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
         yield metrics.ENTITY_QUEUED, (name,), queued[name]
         yield metrics.ENTITY_SHARDS, (name,), len(host.held.keys() & shards_of(name))
         yield metrics.ENTITY_CACHE, (name,), host.owner.cache.sizes[name]
+        yield metrics.ENTITY_PAGES, (name,), 0
         yield metrics.ENTITY_FAILED, (name,), 0
         yield metrics.ENTITY_TURN_TIMEOUTS, (name,), 0
     yield metrics.ENTITY_UNREACHABLE, (), int(host.membership.is_isolated)

@@ -224,6 +224,9 @@ ENTITY_BATCH = _declare(
     "Turns in a committed batch.",
     buckets=(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000),
 )
+ENTITY_PAGES = _counter(
+    "mesh_entity_written_pages_total", "Pages of large states that were committed.", "entity"
+)
 ENTITY_SHARD_MOVES = _counter(
     "mesh_entity_shard_moves_total",
     "Shards acquired, released or lost.",
