@@ -55,16 +55,21 @@ class Heap:
     Args:
         memory: A function that returns the resident bytes.
         clock: A function that returns the CPU time in seconds.
+        known: A function that returns the bytes of some data that is known to be live. Their growth
+            is no reason for a full collection.
     """
 
     def __init__(
-        self, memory: Callable[[], int], clock: Callable[[], float] = process_time
+        self,
+        memory: Callable[[], int],
+        clock: Callable[[], float] = process_time,
+        known: Callable[[], int] = int,
     ) -> None:
-        self._memory, self._clock = memory, clock
+        self._memory, self._clock, self._known = memory, clock, known
         # The figures of the last full collection. `_live` estimates the bytes that were in use.
         self._resident = self._live = memory()
         self._blocks = sys.getallocatedblocks()
-        self._processes = self._most_processes = 0
+        self._processes = self._most_processes = self._known_bytes = 0
         self._rested_at = 0.0
         # The limits at which the recent objects are scanned.
         self._recent_memory = self._resident + _GROWTH
@@ -108,6 +113,7 @@ class Heap:
         # `_live` is too low if the program has gained large buffers. The rest limits that cost.
         live = self._live if self._clock() >= self._rested_at else self._resident
         limit = max(2 * live + _HEADROOM, self._resident + _GROWTH)
+        limit += max(self._known() - self._known_bytes, 0)
         return limit + (self._most_processes - self._processes) * _PROCESS_HEADROOM
 
     def collect_all(self, processes: int) -> None:
@@ -122,6 +128,7 @@ class Heap:
         estimate = self._live * blocks // max(1, self._blocks)
         self._live = min(self._resident, estimate) if has_freed else self._resident
         self._blocks = blocks
+        self._known_bytes = self._known()
         self._processes = self._most_processes = processes
         self._recent_memory = self._resident + _GROWTH
 

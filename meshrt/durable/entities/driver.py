@@ -75,6 +75,9 @@ _SPREAD_TIME: Final = 3.0
 # The seconds that a turn gets besides its timeout, for each MiB of a state that it must decode.
 _DECODING_TIME: Final = 1.0
 
+# A high estimate of the bytes of memory for each stored byte of a large state.
+_MEMORY_FACTOR: Final = 8
+
 _STOPPED: Final = "the entity runtime has stopped"
 _CANDIDATE: Final = "this build is still being checked against the store"
 _STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last attempt still runs"
@@ -162,6 +165,7 @@ class Driver:
         self._batches: dict[BatchFunction[Any, Any], QueryBatch] = {}
         self._stepped = trio.lowlevel.ParkingLot()
         pacer.announce = self._announce_pause
+        pacer.known = self._large_memory
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
 
@@ -442,6 +446,10 @@ class Driver:
         is_announced = self.host.announce_pause(seconds)
         self._flush()
         return is_announced
+
+    def _large_memory(self) -> int:
+        """Estimate the memory of the large entities, so that an activation causes no full pause."""
+        return _MEMORY_FACTOR * sum([entity.size for entity in self.host.owner.cache.large])
 
     def synchronize(self) -> None:
         """Take over the node's name and its connections, and dial the members."""

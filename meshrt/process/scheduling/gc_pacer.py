@@ -48,6 +48,7 @@ class Pacer:
         heap: The heap, or None if the run is not paced.
         announce: A function that gets the expected seconds of a full collection, and returns
             whether it is telling other nodes.
+        known: The function of that name for the `Heap`.
         pauses: The histograms of `partial` and `full` collections, as in `Metric.series`.
     """
 
@@ -59,6 +60,7 @@ class Pacer:
         self.due = inf
         self.heap: Heap | None = None
         self.announce: Callable[[float], bool] | None = None
+        self.known: Callable[[], int] = int
         self.pauses: dict[str, list[float]] = {}
         self._cpu_due = 0.0
         self._is_stepping = self._is_full_due = self._is_unfrozen = False
@@ -74,7 +76,7 @@ class Pacer:
             yield
             return
         with memory_meter() as memory:
-            self.heap = Heap(memory)
+            self.heap = Heap(memory, known=lambda: self.known())
             self.pauses = {kind: [0] * (len(PAUSE_BUCKETS) + 2) for kind in ("partial", "full")}
             self.due = 0.0
             self.follow_threads(False)

@@ -30,12 +30,12 @@ class Cycle:
 def collections(kind):
     return sum(pacer.pauses[kind][:-1])
 
-def fake_heap():
+def fake_heap(**options):
     # The test assigns `memory` and `now`.
     global memory, now
     memory, now = 100 * MB, 0
     gc.disable()
-    return heaps.Heap(lambda: memory, lambda: now)
+    return heaps.Heap(lambda: memory, lambda: now, **options)
 """
 
 
@@ -102,6 +102,20 @@ memory += 10 * MB
 assert not heap.step(500_000)
 memory = 9000 * MB
 assert heap.step(1_000_000)
+""")
+
+
+def test_known_live_data_postpones_a_full_collection_only_once(check: Check) -> None:
+    check("""
+known = 0
+heap = fake_heap(known=lambda: known)
+known, memory = 500 * MB, 700 * MB
+assert not heap.step(0)
+memory = 800 * MB
+assert heap.step(0)
+heap.collect_all(0)
+memory = 1700 * MB
+assert heap.step(0)
 """)
 
 
