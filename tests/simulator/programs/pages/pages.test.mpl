@@ -57,7 +57,15 @@ test("a large state is exact after faults, a deployment and a rollback") do
     Sim.always("no note is lost", fn ->
       ascends(writes().map(fn ((_count, notes)) -> notes end).filter(fn notes -> notes >= 0 end))
     end)
-    Sim.chaos(6000)
+    await_write()
+    let event = ["before", "after"].get(Random.int(0..2)) <> " commit Diary.write"
+    Sim.at(event, 1, 5000, Sim.crash)
+    await_write()
+    Timer.sleep(2000)
+    Sim.outage(machines)
+    Timer.sleep(Random.int(0..3000))
+    Sim.heal()
+    Sim.chaos(5000)
     await_write()
     for build in [1, 0] do
       Sim.rolling_deploy(machines, builds.get(build))
