@@ -75,7 +75,7 @@ class UndoLog:
     def reversed_keys(self, entries: dict[Any, Any]) -> Iterator[Any]:
         """Iterate over the keys of the dict from the last one inserted, without sorting it."""
         if self.sorted:
-            return reversed(entries)
+            return reversed(entries.keys())
         return self._keys_at(reversed(range(len(self.order))), entries)
 
     def _keys_at(self, indexes: Iterable[int], entries: dict[Any, Any]) -> Iterator[Any]:

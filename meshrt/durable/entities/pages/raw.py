@@ -3,12 +3,13 @@
 A stand-in converts its own parts only when they are used, so creating one takes constant time.
 """
 
+from collections.abc import Mapping
 from itertools import chain
-from typing import Final
+from typing import Any, Final
 
 from meshrt.cluster.terms.codec import LIST, MAP, QUEUE, SET, STRUCT, VARIANT
 
-type Entries = dict[int | str, object]
+type Entries = Mapping[Any, object]
 """A map of a term, as msgpack unpacks it."""
 
 _COLLECTIONS: Final = (LIST, MAP, SET, QUEUE)

@@ -65,7 +65,7 @@ def record_of(value: object) -> Record | None:
 
 def _unknown_record(constructor: ExtendedConstructor) -> Record:
     cls = constructor.cls
-    fields = RawRecord({**unknown_fields(constructor)})
+    fields = RawRecord(unknown_fields(constructor))
     return Record(
         fields.parts(),
         lambda *new: ExtendedConstructor(cls, encode_whole(fields.with_parts(*new))),

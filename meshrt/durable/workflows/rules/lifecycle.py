@@ -897,9 +897,16 @@ class Lifecycle:
         record = self._record
         context = self._context
         if (operation := record.operation) is not None:
-            times = record.reached, context.now
-            attempts = max(record.attempts, 1), record.cause, record.traceback
-            entry = Entry(operation, journal.CANCELLED, journal.NOTHING, *times, *attempts)
+            entry = Entry(
+                operation,
+                journal.CANCELLED,
+                journal.NOTHING,
+                started=record.reached,
+                finished=context.now,
+                attempts=max(record.attempts, 1),
+                error=record.cause,
+                traceback=record.traceback,
+            )
             context.append(record.uid, record.position, entry.encode())
             record.position += 1
 
