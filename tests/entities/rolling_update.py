@@ -89,11 +89,11 @@ def _run_client(port: int, index: int, idle: float, report: Report, stop: thread
                 connection.close()
 
 
-def _start(url: str, nodes: int) -> Program:
+def start(url: str, nodes: int, program: Path = _PROGRAM, **environment: str) -> Program:
     """Start a launcher with `nodes` nodes, or a node without a launcher if `nodes` is 0."""
     port = consecutive_ports(nodes or 1)[0]
     return Program(
-        _PROGRAM,
+        program,
         MESH_STORE=url,
         MESH_CLUSTER_COOKIE=COOKIE,
         # A seed is required, but the nodes find each other through the store.
@@ -103,10 +103,11 @@ def _start(url: str, nodes: int) -> Program:
         MESH_NODES=str(nodes or ""),
         MESH_CORES="1",
         MESH_HTTP_DRAIN_MS="",
+        **environment,
     )
 
 
-def _enlist(program: Program, nodes: int, balancer: Balancer) -> tuple[Program, int]:
+def enlist(program: Program, nodes: int, balancer: Balancer) -> tuple[Program, int]:
     """Add a server to the balancer once all of its nodes listen. Return it with its port."""
     (port,) = {port_of(program) for _ in range(nodes or 1)}
     balancer.add(port)
@@ -123,7 +124,7 @@ def run(url: str, *, updates: int, servers: int, nodes: int, idle: float) -> Rep
     """
     report, stop = Report(), threading.Event()
     with killing_programs(), closing(Balancer()) as balancer, ThreadPoolExecutor(_CLIENTS) as pool:
-        running = [_enlist(_start(url, nodes), nodes, balancer) for _ in range(servers)]
+        running = [enlist(start(url, nodes), nodes, balancer) for _ in range(servers)]
         clients = [
             pool.submit(_run_client, balancer.port, index, idle, report, stop)
             for index in range(_CLIENTS)
@@ -131,7 +132,7 @@ def run(url: str, *, updates: int, servers: int, nodes: int, idle: float) -> Rep
         try:
             for _ in range(updates * servers):
                 goal = report.requests + _REQUESTS_PER_STEP
-                running.append(_enlist(_start(url, nodes), nodes, balancer))
+                running.append(enlist(start(url, nodes), nodes, balancer))
                 wait_until(lambda goal=goal: report.requests >= goal, "the clients make progress")
                 program, port = running.pop(0)
                 balancer.remove(port)
