@@ -4,7 +4,6 @@ import re
 import sqlite3
 import threading
 import time
-from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from typing import Any
@@ -34,13 +33,21 @@ def _first_view(stock: dict[Any, Any]) -> _Row | None:
 def _second_view(stock: dict[Any, Any]) -> _Row | None:
     # The key of a field with a default has a suffix.
     shelf = {str(key).partition("#")[0]: value for key, value in stock["shelf"].items()}
-    return (shelf.get("moves", 7), 25 * stock["units"]) if stock["units"] % 5 else None
+    units = stock["units"]
+    return (shelf.get("moves", 7), 25 * units, units) if units % 5 else None
 
 
-# For the columns of each version, the name of its build and its function.
-_VERSIONS: dict[tuple[str, ...], tuple[str, Callable[[dict[Any, Any]], _Row | None]]] = {
-    ("key", "units"): ("first view", _first_view),
-    ("key", "moves", "cents"): ("second view", _second_view),
+def _second_view_in_part(stock: dict[Any, Any]) -> _Row | None:
+    return (row := _second_view(stock)) and row[2:]
+
+
+# For the columns of the relation, the functions that can have computed its rows.
+_VERSIONS: dict[tuple[str, ...], dict[str, Callable[[dict[Any, Any]], _Row | None]]] = {
+    ("key", "units"): {
+        "first view": _first_view,
+        "second view without its new columns": _second_view_in_part,
+    },
+    ("key", "moves", "cents", "units"): {"second view": _second_view},
 }
 
 
@@ -56,23 +63,23 @@ def _connect(url: str) -> Any:
 
 
 def _compare(connection: Any) -> str:
-    """Assert that the rows equal the view of the states in a transaction. Return their version."""
-    states = connection.execute(_STATES).fetchall()
+    """Assert that each row is a view of its state, in a transaction. Return their version."""
+    states = {
+        int.from_bytes(key[1:]) - 2**63: msgpack.unpackb(state, strict_map_key=False)
+        for key, state in connection.execute(_STATES).fetchall()
+    }
     cursor = connection.execute(_ROWS)
-    rows = cursor.fetchall()
-    version, view = _VERSIONS[tuple(column[0] for column in cursor.description)]
-    expected = [
-        (int.from_bytes(key[1:]) - 2**63, *row)
-        for key, state in states
-        if (row := view(msgpack.unpackb(state, strict_map_key=False))) is not None
-    ]
-    assert expected, "the store has no items"
-    extra, missing = Counter(rows) - Counter(expected), Counter(expected) - Counter(rows)
-    assert not (extra or missing), (
-        f"the {version} has {len(extra)} wrong rows, such as {list(extra)[:5]}, "
-        f"and lacks {len(missing)}, such as {list(missing)[:5]}"
-    )
-    return version
+    found = cursor.fetchall()
+    rows = {key: tuple(values) for key, *values in found}
+    views = _VERSIONS[tuple(column[0] for column in cursor.description)]
+    assert states and len(rows) == len(found) and rows.keys() <= states.keys()
+    wrong = {
+        version: {key for key, state in states.items() if rows.get(key) != view(state)}
+        for version, view in views.items()
+    }
+    impossible = set.intersection(*wrong.values())
+    assert not impossible, f"no build has the rows of the keys {sorted(impossible)[:5]}"
+    return next((version for version in views if not wrong[version]), "both views")
 
 
 class Reader:
@@ -81,11 +88,12 @@ class Reader:
     Attributes:
         outcomes: The version that each query has seen, or `FAILED`.
         may_disconnect: Whether the server may be unreachable.
+        may_see_both_views: Whether a build with the second view has started.
     """
 
     def __init__(self, url: str) -> None:
         self.outcomes: list[str] = []
-        self.may_disconnect = False
+        self.may_disconnect = self.may_see_both_views = False
         self._url = url
         self._error: Exception | None = None
         self._is_closed = threading.Event()
@@ -99,7 +107,9 @@ class Reader:
             try:
                 with closing(_connect(self._url)) as connection:
                     connection.execute("BEGIN")
-                    self.outcomes.append(_compare(connection))
+                    version = _compare(connection)
+                    assert version == "first view" or self.may_see_both_views, version
+                    self.outcomes.append(version)
             except Exception as error:
                 if _INCOMPLETE.match(str(error)):
                     self.outcomes.append(FAILED)

@@ -25,9 +25,11 @@ _SECOND_VIEW = _FIRST_VIEW | {
     "@index(units)": "@index(cents)",
     "  number :: Int\n": "  number :: Int\n  moves :: Int = 7\n",
     "stock.units + 1}": "stock.units + 1, shelf: %{stock.shelf | moves: stock.shelf.moves + 1}}",
-    "Stocked do\n  units :: Int\n": "Stocked do\n  moves :: Int\n  cents :: Int\n",
+    "Stocked do\n  units :: Int\n": "Stocked do\n  moves :: Int\n  cents :: Int\n  units :: Int\n",
     "units % 4": "units % 5",
-    "{ units: stock.units }": "{ moves: stock.shelf.moves, cents: 25 * stock.units }",
+    "{ units: stock.units }": (
+        "{ moves: stock.shelf.moves, cents: 25 * stock.units, units: stock.units }"
+    ),
 }
 
 
@@ -107,8 +109,8 @@ class Report(NamedTuple):
 def check(cluster: Warehouse, items: int) -> Report:
     """Add a view to at least 2,000 `items`, roll it back on one node, and then change it.
 
-    Each query must fail or equal the states, and no call may fail. A node is killed during the
-    first fill, and a replicated store fails over.
+    Each query must fail or equal the states. No call may fail, and no query during the change. A
+    node is killed during the first fill, and a replicated store fails over.
     """
     timeout = TIMEOUT + items / 200
     cluster.create(items)
@@ -119,6 +121,8 @@ def check(cluster: Warehouse, items: int) -> Report:
         with open_transaction(cluster.url), slow_query(cluster.url):
             _roll_back(cluster, reader)
             reader.wait_for("first view", timeout)
+            changed_at, first_outcome = time.monotonic(), len(reader.outcomes)
+            reader.may_see_both_views = True
             for node in cluster.nodes:
                 cluster.replace(node, "second view")
             upgraded_at = time.monotonic()
@@ -129,6 +133,8 @@ def check(cluster: Warehouse, items: int) -> Report:
         cluster.stop_load()
         reader.wait_for("second view")
     _assert_no_failure(cluster)
+    assert FAILED not in reader.outcomes[first_outcome:]
+    assert not [c for c in cluster.calls("query") if c.error and c.started > changed_at]
     store = stores.Store(cluster.url if cluster.is_postgres else cluster.folder / "store.db")
     assert store.verify(cluster.nodes[0].path)["findings"] == []
     writes, refusals = cluster.calls("write"), reader.outcomes.count(FAILED)
@@ -183,8 +189,8 @@ def _wait_for_second_fill(cluster: Warehouse, reader: Reader, timeout: float) ->
     if not cluster.is_postgres:
         reader.wait_for("second view", timeout)
         return
-    query = "SELECT 1 FROM _mesh_store_views WHERE problem LIKE 'it waits for a query%'"
-    wait_until(lambda: cluster.rows(query), "only the open transactions delay the view", timeout)
+    # The open transactions delay only the new columns.
+    reader.wait_for("second view without its new columns", timeout)
     cluster.wait_for_writes(cluster.nodes[-1])
 
 

@@ -54,18 +54,25 @@ end
   end
 end
 
+# Returns whether a build can have `found` as the row for `stock`. One omits the multiples of 5.
+fn is_possible(found :: List<String>, stock :: Stock?) = case stock do
+  None -> found == []
+  Some(Stock { units }) -> [4, 5].any(fn omitted ->
+    found == ["${units}"].filter(fn _ -> units % omitted != 0 end)
+  end)
+end
+
 # Queries the row of `key`, whose state is `stock`.
 fn query(key :: Int, stock :: Stock?) do
   let name = start_call("query", "${key}")
-  let expected = stock.and_then(row_of)
-  let sql = "SELECT * FROM stocked WHERE key = $1"
+  let sql = "SELECT units FROM stocked WHERE key = $1"
   let result = case Pool.query(Entity.database(), sql, ["${key}"]) do
     Ok(rows) -> do
-      let row = rows.map(fn row -> Some(Stocked.from_row(row).unwrap()) end).append(None)[0]
-      if row == expected do
+      let found = rows.map(fn row -> row["units"] end)
+      if is_possible(found, stock) do
         "${rows.length()}"
       else
-        "Stale ${row}, expected ${expected}"
+        "Stale ${found}, expected ${stock.and_then(row_of)}"
       end
     end
     Err(text) when text.contains("the view stocked is incomplete") -> "Incomplete"

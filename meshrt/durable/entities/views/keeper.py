@@ -39,7 +39,7 @@ _USE_INTERVAL: Final = 60 * 1000
 # default, a query of `Entity.database()` takes at most 15.
 _PATIENCE: Final = 20.0
 
-# The seconds between two attempts to add the columns for which an admission has waited in vain.
+# The seconds between two attempts to add the columns that a partial view lacks.
 _EXTENSION_INTERVAL: Final = 10.0
 
 # The seconds after an admission for which a fill keeps a program from exiting.
@@ -115,7 +115,7 @@ class Keeper:
             # Their rows fit no table any more. The member discards them when it joins again.
             await store.evict(candidate.member, host.membership.me.seq)
             return host.settings.heartbeat
-        views = await self._create(candidate, is_patient)
+        views = await self._create(candidate, is_locked=self._patient_until < inf)
         if views is None:
             return 0.0
         types = [
@@ -218,10 +218,10 @@ class Keeper:
             if (behaviour := candidate.types.get(entity.behaviour.name)) is not None
         )
 
-    async def _create(self, candidate: Candidate, may_wait: bool) -> dict[str, ViewChanges] | None:
+    async def _create(self, candidate: Candidate, is_locked: bool) -> dict[str, ViewChanges] | None:
         """Return the views of the candidate's types, or create the first missing one.
 
-        Without `may_wait`, a view is *partial* if the table lacks some of its columns.
+        With `is_locked`, a view is *partial*: it omits the columns that its table lacks.
         """
         store = self._store
         views = {}
@@ -234,7 +234,7 @@ class Keeper:
             is_partial = known is not None and known.positions is not None
             is_new = known is None or (known.layout.definition != definition and not is_partial)
             columns = definition.columns
-            if (is_partial or not may_wait) and (name, version_of(definition)) not in entries:
+            if is_locked and (name, version_of(definition)) not in entries:
                 definition = await catalogue.without_new_columns(store, name, definition)
             entry = entries.get((name, version_of(definition)))
             if is_new and await catalogue.is_foreign(store, definition.name):

@@ -8,7 +8,6 @@ import pytest
 from meshrt.durable.entities.admin.views import ViewStatus
 from meshrt.durable.entities.rules import rewrites
 from meshrt.durable.entities.rules.protocol import OK, REFUSED
-from meshrt.durable.entities.views import keeper
 from meshrt.durable.entities.views.versions import RETENTION
 from meshrt.durable.store.interface import StoreFailure, StoreUnavailable, encode_key
 from meshrt.durable.store.postgres.store import PostgresStore
@@ -345,10 +344,7 @@ def test_query_is_right_or_fails_during_random_deployments_and_faults(seed: int)
     cluster.close()
 
 
-def test_open_transaction_delays_only_a_new_column(
-    server: ViewCluster, reader: Any, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(keeper, "_PATIENCE", 0.5)
+def test_open_transaction_delays_only_a_new_column(server: ViewCluster, reader: Any) -> None:
     node = server.admitted("a", order(2))
     server.put(node, x=1)
     server.change('GRANT SELECT ON "order" TO PUBLIC')
