@@ -29,6 +29,7 @@ class IndexChange:
     Attributes:
         due: The monotonic time of the next step, or `inf` after the last one.
         has_failed: Whether a step has failed.
+        versions: The ids of the table's versions that the member has seen.
     """
 
     def __init__(
@@ -46,6 +47,7 @@ class IndexChange:
         self.wanted = wanted
         self.due = clock.now()
         self.has_failed = False
+        self.versions: set[int] = set()
         self._report_at = self.due + _REPORT_DELAY
         self._retry_delay = _FIRST_RETRY
 

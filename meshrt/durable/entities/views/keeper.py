@@ -412,8 +412,10 @@ class Keeper:
         change = self._indexes.pop(entry.id, None)
         if writers and min(writers).member == self._host.membership.me.id:
             wanted = {index for host in writers for index in indexes[host.view_id]}
-            if change is None or change.wanted != wanted:
+            # The member of a new version can have changed the indexes, and left between two polls.
+            if change is None or change.wanted != wanted or indexes.keys() - change.versions:
                 change = IndexChange(self._store, self._clock, self._host.log, entry, wanted)
+            change.versions = set(indexes)
             change.view = entry
             self._indexes[entry.id] = change
 

@@ -244,6 +244,18 @@ def test_indexes_follow_the_members_while_the_code_changes(cluster: ViewCluster)
     assert cluster.select('SELECT key FROM "order" WHERE tax = 42') == [("k02",)]
 
 
+def test_index_of_a_member_that_no_other_has_seen_is_dropped(cluster: ViewCluster) -> None:
+    deployment = Deployment(cluster, Build())
+    cluster.run(1)
+    view = Build(index="cents").behaviour().view
+    assert view is not None
+    complete(view_catalogue.create(cluster.store, "Order", view.definition))
+    (entry,) = [entry for entry in complete(view_catalogue.read(cluster.store)) if entry.indexes]
+    while not complete(view_catalogue.change_indexes(cluster.store, entry, set(entry.indexes))):
+        pass
+    deployment.until(lambda: cluster.indexed() == [])
+
+
 def test_rollback_in_the_middle_of_a_fill_rewrites_only_the_changed_rows(
     cluster: ViewCluster,
 ) -> None:

@@ -355,7 +355,8 @@ def test_open_transaction_delays_only_a_new_column(server: ViewCluster, reader: 
     server.until(logged(node, "lacks its new columns: it waits for a query or an open transaction"))
     assert server.rows() == {"x": 9}
     databases.run(reader, "ROLLBACK")
-    server.until(lambda: server.select('TABLE "order"') == [("x", 9, 9)])
+    server.until(lambda: server.versions() == 1 and len(node.host.views["Order"].layout.names) == 2)
+    assert server.select('TABLE "order"') == [("x", 9, 9)]
     assert server.select("""SELECT has_table_privilege('public', '"order"', 'SELECT')""")[0][0]
     assert b"cannot delete from view" in reader.exec_(b'DELETE FROM "order"').error_message
 
