@@ -311,7 +311,9 @@ ENTITY_HELD = _gauge(
     "mesh_entity_held_messages", "Stored casts that wait for a cast that has failed.", "entity"
 )
 ENTITY_VIEW_COMPLETE = _gauge(
-    "mesh_entity_view_complete", "Whether a view of this node can be queried.", "view"
+    "mesh_entity_view_complete",
+    "Whether all columns of a view of this node can be queried.",
+    "view",
 )
 ENTITY_VIEW_UNFILLED = _gauge(
     "mesh_entity_view_unfilled_states", "States that the fill of a view has yet to write.", "view"
