@@ -170,6 +170,10 @@ def _large(store: str, scale: float) -> None:
         cluster.create()
         pages, size = cluster.pages()
         say(f"  {'large':20}{items:,} items, {size / 1e6:.1f} MB in {pages:,} pages")
+        # A rewrite would leave free space in the table, and so hide a growth.
+        edits = round(100_000 * scale)
+        sizes = ", ".join(f"{size / 1e6:.0f}" for size in large_state.churn(cluster, edits))
+        say(f"    {'churn':18}{edits:,} edits; MB of the table after each tenth: {sizes}")
         for name, fault in large_state.FAULTS.items():
             say(f"    {name:18}{large_state.check(cluster, fault)}")
         seconds, pause = large_state.activate(cluster)
@@ -177,9 +181,6 @@ def _large(store: str, scale: float) -> None:
             f"    {'activation':18}{seconds / items * 1e6:.1f} µs of CPU time for each item; "
             f"longest pause {beside_limit(pause, 0.2)}"
         )
-        edits = round(100_000 * scale)
-        sizes = ", ".join(f"{size / 1e6:.0f}" for size in large_state.churn(cluster, edits))
-        say(f"    {'churn':18}{edits:,} edits; MB of the table after each tenth: {sizes}")
 
 
 def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:

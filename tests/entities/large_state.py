@@ -21,6 +21,23 @@ _KEY = "main"
 _PATIENCE = 180.0
 
 
+class Stalls(NamedTuple):
+    """The longest delays of a node, in seconds.
+
+    Attributes:
+        pause: The CPU time in which no process could run.
+        silence: The time since the start of the last confirmed commit. A lease stops at 4 s.
+    """
+
+    pause: float
+    silence: float
+
+
+def stalls(node: Node) -> Stalls:
+    """Return the stalls of `node` since the last call."""
+    return Stalls(*json.loads(node.ask("report", "stalls")))
+
+
 class Archive(RecordingCluster):
     """The nodes of the archive. The environment variable `ITEMS` sets the size of its state."""
 
@@ -41,7 +58,7 @@ class Archive(RecordingCluster):
         """Start a node with clients in place of one that has exited, and wait for its shards."""
         (node,) = self.grow(_SIZE)
         # The start of a program is not a pause of its entities.
-        node.ask("report", "pause")
+        stalls(node)
         self.start_load(node)
         self.settle()
         self.wait_for_edits()
@@ -85,15 +102,16 @@ Fault = Callable[[Archive], Node | None]
 
 
 class Report(NamedTuple):
-    """The effects of a fault, with the seconds of the longest edit and of the longest pause."""
+    """The effects of a fault. `longest` has the seconds of the longest edit."""
 
     edits: int
     longest: float
-    pause: float
+    stalls: Stalls
 
     def __str__(self) -> str:
         return (
-            f"{self.edits:,} edits, longest {self.longest:.1f} s; longest pause {self.pause:.2f} s"
+            f"{self.edits:,} edits, longest {self.longest:.1f} s; longest pause "
+            f"{self.stalls.pause:.2f} s; no commit confirmed for {self.stalls.silence:.1f} s"
         )
 
 
@@ -101,16 +119,16 @@ def check(cluster: Archive, fault: Fault) -> Report:
     """Inject `fault` under load. Assert that no edit fails, and that none is lost or doubled."""
     first = len(cluster.history.calls)
     for node in cluster.nodes:
-        node.ask("report", "pause")
+        stalls(node)
         cluster.start_load(node)
     cluster.wait_for_edits()
     killed = fault(cluster)
     cluster.wait_for_edits()
     cluster.stop_load()
-    pause = max(float(node.ask("report", "pause")) for node in cluster.nodes)
+    worst = Stalls(*map(max, zip(*map(stalls, cluster.nodes), strict=True)))
     cluster.assert_correct(killed)
     calls = list(cluster.history.calls.values())[first:]
-    return Report(len(calls), max(call.ended - call.started for call in calls if call.ended), pause)
+    return Report(len(calls), max(call.ended - call.started for call in calls if call.ended), worst)
 
 
 def kill_owner(cluster: Archive) -> Node:
@@ -157,10 +175,10 @@ def activate(cluster: Archive) -> Activation:
     cluster.settle()
     owner = cluster.owner
     pids = [owner.process.pid, *([cluster.server.process.pid] if cluster.server else [])]
-    owner.ask("report", "pause")
+    stalls(owner)
     before = cpu_seconds(*pids)
     owner.ask("count")
-    result = Activation(cpu_seconds(*pids) - before, float(owner.ask("report", "pause")))
+    result = Activation(cpu_seconds(*pids) - before, stalls(owner).pause)
     cluster.assert_correct()
     cluster.grow(_SIZE)
     cluster.settle()
