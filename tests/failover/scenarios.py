@@ -254,8 +254,9 @@ def check_large_state(patroni: Patroni) -> Iterator[tuple[str, large_state.Repor
         return large_state.kill_owner(cluster)
 
     store = nullcontext(url_of(patroni.roles().primary))
-    items = str(large_state.ITEMS)
-    with running(ReplicatedArchive, "postgres", lambda: store, ITEMS=items) as cluster:
+    # An edit waits for a rewrite, the failover and the repeated commit, which can exceed 30 s.
+    settings = {"ITEMS": str(large_state.ITEMS), "CALL_TIMEOUT_MS": "120000"}
+    with running(ReplicatedArchive, "postgres", lambda: store, **settings) as cluster:
         cluster.patroni = patroni
         cluster.create()
         yield "switchover in a rewrite", large_state.check(cluster, fail_over_in_rewrite)

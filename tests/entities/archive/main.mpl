@@ -90,7 +90,10 @@ end
   end
 end
 
-fn edit(id :: String) = Archive.edit("main", Env.get("CLIENT", ""), id: id)
+fn edit(id :: String) do
+  let timeout = Env.get_int("CALL_TIMEOUT_MS", 30000)
+  Archive.edit("main", Env.get("CLIENT", ""), id: id, timeout: timeout)
+end
 
 # Makes an edit, and returns its id and its reply.
 fn recorded_edit() -> (String, Int) do
