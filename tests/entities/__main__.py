@@ -53,8 +53,8 @@ _FAULTS: dict[str, tuple[faults.Fault, float | None, float | None]] = {
 # The rolling updates, each with its number of servers and their value of `--nodes`.
 _ROLLING = {"rolling": (3, 0), "rolling-launchers": (2, 2)}
 
-# SQLite locks no single rows and has no replica.
-_NEED_POSTGRES = ("locked-row", "failover")
+# SQLite locks no single rows and has neither a replica nor a vacuum of one table.
+_NEED_POSTGRES = ("locked-row", "failover", "large")
 
 # These use a proxy, a constraint or the session settings of PostgreSQL.
 _NOT_ON_COCKROACH = ("silent-store", "rejected-commit", "views")

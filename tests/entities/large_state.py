@@ -196,13 +196,9 @@ def churn(cluster: Archive, edits: int) -> list[int]:
     sizes = []
     for _ in range(10):
         done = cluster.owner.send("edit", clients, edits // (10 * clients), timeout=_PATIENCE)
-        if cluster.is_postgres:
-            cluster.rows("VACUUM _mesh_store_journal")
+        cluster.rows("VACUUM _mesh_store_journal")
         done()
-        if cluster.is_postgres:
-            ((table,),) = cluster.rows("SELECT pg_total_relation_size('_mesh_store_journal')")
-        else:
-            table = str(cluster.pages()[1])
+        ((table,),) = cluster.rows("SELECT pg_total_relation_size('_mesh_store_journal')")
         sizes.append(int(str(table)))
     new_count, new_size = cluster.pages()
     assert new_count <= 1.1 * count and new_size <= 1.1 * size, (count, size, new_count, new_size)
