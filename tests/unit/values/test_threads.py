@@ -232,7 +232,7 @@ def test_copy_survives_the_numbering_of_keys_after_a_write() -> None:
         return partial(undo_log.copy, entries), write_and_number
 
     for (entries, undo_log), _ in each_interruption(prepare):
-        assert undo_log.places is None or undo_log.order == list(entries)
+        assert undo_log.places is None or undo_log.listed == list(entries)
 
 
 def test_computed_key_can_be_added_while_another_thread_lists_the_tokens() -> None:

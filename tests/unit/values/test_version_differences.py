@@ -120,3 +120,20 @@ def test_first_deletion_hashes_no_other_key():
     assert len(table.delete(Key(5))) == 999
     assert hashed == {5}
     assert table.keys() == list(range(1000))
+
+
+@pytest.mark.parametrize("distinct_keys", [1, 5000])
+def test_order_forgets_the_keys_of_discarded_versions(distinct_keys):
+    base = Map(dict.fromkeys(range(20), 0)).delete(3).put(3, 0)
+    for step in range(5000):
+        assert len(base.put(100 + step % distinct_keys, 0)) == 21
+    assert base.keys() == [0, 1, 2, *range(4, 20), 3]
+    assert len(base._undo_log.places) <= len(base._undo_log.inserted) < 100
+
+
+def test_undone_deletion_restores_the_original_key():
+    base = Map(dict.fromkeys(map(float, range(20)), 0)).delete(1.0)
+    moved = base.delete(-0.0).put(-0.0, 1)
+    moved.delete(0.0)
+    assert repr(moved.keys()[-1]) == "-0.0"
+    assert repr(base.keys()[0]) == "0.0"
