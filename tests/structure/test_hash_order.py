@@ -24,6 +24,8 @@ ALLOWED = {
     "durable/entities/schemas/search.py: reader.seen": "only tested for any match",
     "durable/entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "cluster/sharding/protocol/agreement.py: marker.members": "a tuple with the name of a set",
+    "durable/store/view_tables.py: layout.names": "a tuple with the name of a set",
+    "durable/store/view_tables.py: other.names": "a tuple with the name of a set",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "durable/schema/defaults.py: id(first)": "a member of a set that is never iterated",
