@@ -110,6 +110,9 @@ def test_lookup_shows_a_stuck_handler_without_waiting_for_it(nodes):
     ("text", "message"),
     [
         ("Board(7)", r'Board has keys of the type String. Write it as Board\("key"\)'),
+        ("Board(plans)", r'Board has keys of the type String. Write it as Board\("key"\)'),
+        ("Board('plans')", "Board has keys of the type String"),
+        ("Clock(now)", "Clock has no keys"),
         ("Room", "Room has keys of the type String"),
         ("Clock(1)", "Clock has no keys"),
         ("Cart(9999999999999999999)", "Cart has keys of the type Int"),
@@ -117,7 +120,7 @@ def test_lookup_shows_a_stuck_handler_without_waiting_for_it(nodes):
         (f'Board("{"x" * 5000}")', "the key has 5000 bytes"),
         ('Room("\\u{d800}")', "the key is invalid"),
     ],
-    ids=range(7),
+    ids=range(10),
 )
 def test_invalid_key_gets_a_clear_error(nodes, text, message):
     with pytest.raises(AdminRequestError, match=message):

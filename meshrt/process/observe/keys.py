@@ -34,8 +34,10 @@ _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 _EXAMPLES: Final = {"String": '("key")', "Int": "(7)", None: ""}
 
 # A key such as `Room("red")`, `Seat(7)` or `Clock`, or its pid.
+# The last group is an argument that is not a literal, as in `Room(red)` after a shell has removed
+# the quotes.
 _KEY: Final = re.compile(
-    r'<?([^()<>"]+)(?:\((?:"(.*)"|(-?[0-9]{1,19}))?\))?(?:\.[0-9]+>)?', re.DOTALL
+    r'<?([^()<>"]+)(?:\((?:"(.*)"|(-?[0-9]{1,19})|(.+))?\))?(?:\.[0-9]+>)?', re.DOTALL
 )
 _ESCAPE: Final = re.compile(r"\\(?:u\{([0-9a-fA-F]{1,6})\}|(.))", re.DOTALL)
 _ESCAPED: Final = {"n": "\n", "t": "\t", "r": "\r"}
@@ -144,7 +146,7 @@ def find_key(text: str) -> Key | str | None:
     """
     if (parts := _KEY.fullmatch(text)) is None or (key_type := _find_type(parts[1])) is None:
         return None
-    name, string, number = parts.groups()
+    name, string, number, malformed = parts.groups()
     is_pid = text.startswith("<")
     literal: Literal = None
     if number is not None:
@@ -155,7 +157,7 @@ def find_key(text: str) -> Key | str | None:
         # A pid has no escapes, and that of a single instance has an empty string.
         literal = string
     is_in_range = not isinstance(literal, int) or -INT_MAX - 1 <= literal <= INT_MAX
-    if type(literal) is not _KEY_CLASSES[key_type.key_type] or not is_in_range:
+    if malformed or type(literal) is not _KEY_CLASSES[key_type.key_type] or not is_in_range:
         keys = f"keys of the type {key_type.key_type}" if key_type.key_type else "no keys"
         raise ValueError(f"{name} has {keys}. Write it as {name}{_EXAMPLES[key_type.key_type]}")
     found = key_type.find(literal)
