@@ -27,7 +27,12 @@ from meshrt.values.preemption_marks import preemptible, preemptible_passthrough
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
 TOO_LARGE_REMEDY: Final = "Keep large data in a file or an object store, and pass on only its name"
-"""The end of each error about the size of a stored value."""
+"""The end of an error about the size of a stored value."""
+
+LARGE_REPLY_REMEDY: Final = (
+    "Return a part of the data, such as one page, or the name of a file that holds it"
+)
+"""The end of the error about the size of a reply, which is often a whole large collection."""
 
 TOO_MANY_REMEDY: Final = "Pack the elements into `Bytes` or a `:data` value, such as a NumPy array"
 """The end of each error about the number of its elements."""
@@ -121,8 +126,11 @@ def decode_term(data: bytes, codecs: CodecPool = _CODECS) -> Any:
         raise UnreadableState(_printable(f"the stored data is corrupt ({error})")) from None
 
 
-def serialize(value: object, description: str, limit: int) -> bytes:
-    """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
+def serialize(value: object, description: str, limit: int, advice: str = TOO_LARGE_REMEDY) -> bytes:
+    """Serialize a value of at most `limit` bytes.
+
+    `description` names the value in a `Panic`, and `advice` follows the error about its size.
+    """
     try:
         # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
         data = encode_term([[value]])[2:]
@@ -131,7 +139,7 @@ def serialize(value: object, description: str, limit: int) -> bytes:
         raise Panic(f"{description} cannot be serialized: found {error.kind}{remedy}") from None
     if len(data) > limit:
         text = f"{description} would take {len(data)} bytes, but the limit is {limit}"
-        raise Panic(f"{text}. {TOO_LARGE_REMEDY}")
+        raise Panic(f"{text}. {advice}")
     return data
 
 

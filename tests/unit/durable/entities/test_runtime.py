@@ -159,7 +159,7 @@ test("handlers call other entities") do
 end
 
 test("a reply that is too large stores nothing") do
-  let remedy = "Keep large data in a file or an object store, and pass on only its name"
+  let remedy = "Return a part of the data, such as one page, or the name of a file that holds it"
   assert_eq(
     Service.attempt(fn -> Counter.text("a", 5000000) end),
     Err(Crashed("the reply would take 5000005 bytes, but the limit is 4194304. ${remedy}"))
