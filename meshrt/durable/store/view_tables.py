@@ -6,8 +6,9 @@ version. The table's columns have prefixes, so that none collides with `key` or 
 
 import hashlib
 import json
+import re
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from meshrt.durable.store.interface import (
@@ -32,6 +33,9 @@ Introspect = Callable[[str], Awaitable[list[Row]]]
 
 # The value of a required column in a row that was written without it. No relation shows it.
 _PLACEHOLDERS: Final = {"String": "", "Bytes": "", "DateTime": "1970-01-01T00:00:00.000Z"}
+
+# The start of the name of an added column. Until 0.6.0, the letter was `d`.
+_ADDED: Final = re.compile(r"[sd][0-9a-f]+_")
 
 
 def table_name(id: int) -> str:
@@ -147,12 +151,20 @@ def selection(layout: ViewLayout) -> str:
     return ", ".join(f"{quote(column)} AS {quote(name)}" for name, column in names.items())
 
 
-def upsert_of(layout: ViewLayout, rows: str, differs: str) -> str:
+def added_by_others(layout: ViewLayout, names: Iterable[str]) -> tuple[str, ...]:
+    """Return `ViewChanges.others`, given the names of all columns in the table."""
+    # PostgreSQL may have truncated a name.
+    own = {name.partition("_")[0] for name in layout.names}
+    return tuple(name for name in names if _ADDED.match(name) and name.partition("_")[0] not in own)
+
+
+def upsert_of(layout: ViewLayout, others: Sequence[str], rows: str, differs: str) -> str:
     """Return `insertion_of`, which also replaces the existing rows that differ.
 
     `differs` is the template of the condition that the lists of values `{old}` and `{new}` differ.
+    The insertion omits the columns `others`, so they get their defaults.
     """
-    columns = _written_columns(layout)
+    columns = [*_written_columns(layout), *map(quote, others)]
     changes = ", ".join(f"{column} = excluded.{column}" for column in columns)
     condition = differs.format(
         old=", ".join(f"{table_name(layout.table)}.{column}" for column in columns),
@@ -242,6 +254,7 @@ class Dialect(ABC):
         DROPS_IN_PAGES: Whether dropping a large table would delay commits.
         IS_TRANSACTIONAL: Whether `change_schema_if` is atomic. Otherwise the relation is missing
             for a moment while one version replaces another.
+        UPDATES_ROWS: Whether a commit updates an existing row. Otherwise it replaces the whole row.
         INDEX_PREFIX: The columns with which each index starts.
     """
 
@@ -259,6 +272,7 @@ class Dialect(ABC):
     PATIENCE: Sequence[str] = ()
     DROPS_IN_PAGES: bool
     IS_TRANSACTIONAL = True
+    UPDATES_ROWS = True
     INDEX_PREFIX: Index = ()
     _STORAGE = ""
     _PRIMARY_KEY = "PRIMARY KEY (key)"

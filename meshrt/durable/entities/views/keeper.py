@@ -255,7 +255,8 @@ class Keeper:
             positions = (
                 None if definition.columns == columns else [*map(columns.index, definition.columns)]
             )
-            views[name] = ViewChanges(entry.id, name, entry.layout, (), positions)
+            others = await catalogue.other_columns(store, entry.layout)
+            views[name] = ViewChanges(entry.id, name, entry.layout, (), positions, others)
         return views
 
     def _opposes(self, entry: Entry) -> bool:
@@ -371,6 +372,7 @@ class Keeper:
         written = {writing.view_id for writing in hosts}
         targets = []
         for entry in hosted:
+            await self._refresh_other_columns(entry, entries)
             self._plan_indexes(entry, entries, hosts)
             self._plan_census(entry)
             self._report_state(entry, hosts, now)
@@ -402,6 +404,14 @@ class Keeper:
             elif entry.is_complete and entry.id in written and entry.age >= _USE_INTERVAL:
                 await catalogue.record_use(self._store, entry.id)
         return True
+
+    async def _refresh_other_columns(self, entry: Entry, entries: Sequence[Entry]) -> None:
+        """Update `ViewChanges.others`. A build can add a column, and a failover can lose it."""
+        views = self._host.views
+        view = views[entry.type]
+        if view.others or any(e.table == entry.table and e.names - entry.names for e in entries):
+            others = await catalogue.other_columns(self._store, entry.layout)
+            views[entry.type] = view._replace(others=others)
 
     def _plan_indexes(
         self, entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]

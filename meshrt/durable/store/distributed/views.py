@@ -91,6 +91,7 @@ class DistributedDialect(PostgresDialect):
     EXCLUSION = ""
     PATIENCE = ()
     IS_TRANSACTIONAL = False
+    UPDATES_ROWS = False
     INDEX_PREFIX = ("bucket",)
     _STORAGE = ""
     _PRIMARY_KEY = schema.view_key(is_cockroach=False)

@@ -145,19 +145,21 @@ class PostgresDialect(Dialect):
         The parameters are numbered from `first`. Both parts have the condition `guard`.
         """
         rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
-        upsert, deletion, kinds = _parts(view.layout, first, guard)
+        upsert, deletion, kinds = _parts(view.layout, view.others, first, guard)
         columns = zip(*rows, strict=True) if rows else [()] * len(kinds)
         return upsert, deletion, [(kinds[0], deleted), *zip(kinds, columns, strict=True)]
 
 
 @lru_cache(maxsize=128)
-def _parts(layout: ViewLayout, first: int, guard: str) -> tuple[str, str, list[type]]:
+def _parts(
+    layout: ViewLayout, others: tuple[str, ...], first: int, guard: str
+) -> tuple[str, str, list[type]]:
     definition = layout.definition
     types = [definition.key_type or "Int", "Bytes", *[c.type for c in definition.columns]]
     arrays = ", ".join(f"${first + n}::{POSTGRES.TYPES[t]}[]" for n, t in enumerate(types, 1))
     rows = f"SELECT *{{unused}} FROM unnest({arrays}) WHERE {guard}"
     return (
-        view_tables.upsert_of(layout, rows, _DIFFERS),
+        view_tables.upsert_of(layout, others, rows, _DIFFERS),
         f"DELETE FROM {table_name(layout.table)} WHERE {guard} AND key = ANY(${first})",
         [{"Int": int, "Bytes": bytes}.get(name, str) for name in types],
     )

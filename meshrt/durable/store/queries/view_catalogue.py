@@ -14,6 +14,7 @@ from meshrt.durable.store.interface import Column, Index, ViewDefinition, ViewLa
 from meshrt.durable.store.tables import SqlStore, storable
 from meshrt.durable.store.view_tables import (
     PREFIX,
+    added_by_others,
     decode_layout,
     encode_layout,
     indexes_of,
@@ -237,6 +238,15 @@ def _listed(marks: Sequence[int]) -> str:
 async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
     """Return the records of all members. With the id of a `member`, the result is durable."""
     return store.records(Writing, await store.select_durably(member, _HOSTS))
+
+
+async def other_columns(store: SqlStore, layout: ViewLayout) -> tuple[str, ...]:
+    """Return `ViewChanges.others` for a version."""
+    dialect = store.view_dialect()
+    if not dialect.UPDATES_ROWS:
+        return ()
+    rows = await store.introspect(dialect.COLUMNS.format(table=table_name(layout.table)))
+    return added_by_others(layout, [name for (name,) in rows])
 
 
 async def is_foreign(store: SqlStore, name: str) -> bool:

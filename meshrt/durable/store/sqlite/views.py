@@ -77,16 +77,16 @@ class _Sqlite(Dialect):
         rows, deleted = view_tables.split_changes(view, self._CONVERSIONS)
         table = table_name(view.layout.table)
         return [
-            (_upsert(view.layout), rows),
+            (_upsert(view.layout, view.others), rows),
             (f"DELETE FROM {table} WHERE key = ?", [(key,) for key in deleted]),
         ]
 
 
 @lru_cache(maxsize=64)
-def _upsert(layout: ViewLayout) -> str:
+def _upsert(layout: ViewLayout, others: tuple[str, ...]) -> str:
     marks = ", ?" * len(layout.definition.columns)
     return view_tables.upsert_of(
-        layout, f"VALUES (?, ?{marks}{{unused}})", "({old}) IS NOT ({new})"
+        layout, others, f"VALUES (?, ?{marks}{{unused}})", "({old}) IS NOT ({new})"
     )
 
 

@@ -13,6 +13,7 @@ from meshrt.durable.store.interface import StoreError, StoreUnavailable
 from meshrt.durable.store.postgres.store import PostgresStore
 from meshrt.durable.store.queries import view_catalogue
 from meshrt.durable.store.sqlite import view_indexes
+from meshrt.durable.store.view_tables import table_name
 from meshrt.values import NONE
 from tests.support.postgres import databases
 from tests.support.tiers import sampled_seeds
@@ -133,6 +134,29 @@ def test_removed_column_disappears_before_it_is_stale(cluster: ViewCluster) -> N
     cluster.stop(new)
     serve_until(cluster, lambda: is_served(cluster))
     assert answers(cluster, "tax")
+
+
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_commit_clears_a_column_that_was_added_and_removed(
+    cluster: ViewCluster, is_restarted: bool
+) -> None:
+    node = cluster.admitted("a", build("cents"))
+    wide = join(cluster, "b", build("cents tax"))
+    serve_until(cluster, lambda: wide.host.held)
+    cluster.put(wide, **dict.fromkeys(MANY, 7))
+    (table,) = {table_name(view.table) for view in complete(view_catalogue.read(cluster.store))}
+
+    def values() -> set[object]:
+        return {value for row in cluster.select(f"SELECT * FROM {table}") for value in row[2:]}
+
+    assert 7 * FACTORS["tax"] in values()
+    cluster.stop(wide)
+    serve_until(cluster, lambda: cluster.versions() == 1)
+    if is_restarted:
+        cluster.stop(node)
+        node = join(cluster, "c", build("cents"))
+    cluster.put(node, **dict.fromkeys(MANY, 8))
+    assert values() == {8 * FACTORS["cents"], 0}
 
 
 def test_reordered_columns_change_places_after_the_upgrade(cluster: ViewCluster) -> None:
