@@ -478,7 +478,7 @@ class Keeper:
             return False
         # Without transactional DDL, a replacement interrupts the queries of other SQL clients.
         return (
-            self._store.view_dialect().IS_TRANSACTIONAL or shown.layout.names != entry.layout.names
+            catalogue.publishes_atomically(self._store) or shown.layout.names != entry.layout.names
         )
 
     async def _publish(self, entry: Entry) -> None:

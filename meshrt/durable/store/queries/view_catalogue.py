@@ -442,6 +442,11 @@ async def inherit(store: SqlStore, view: Entry, source: Entry, *, is_mixed: bool
     await store.write_if((f"{sql} RETURNING 1", ()))
 
 
+def publishes_atomically(store: SqlStore) -> bool:
+    """Return whether `publish` replaces a relation without a moment in which it is missing."""
+    return store.view_dialect().IS_TRANSACTIONAL
+
+
 async def publish(store: SqlStore, view: Entry, is_patient: bool = False) -> None:
     """Make a view complete and point the relation at it, unless `view` is outdated.
 
