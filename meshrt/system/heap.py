@@ -56,7 +56,7 @@ class Heap:
         memory: A function that returns the resident bytes.
         clock: A function that returns the CPU time in seconds.
         known: A function that returns the bytes of some data that is known to be live. Their growth
-            is no reason for a full collection.
+            does not cause a full collection.
     """
 
     def __init__(

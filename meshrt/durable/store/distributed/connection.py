@@ -173,7 +173,7 @@ class DistributedConnection(Connection):
         return error if kind is None else kind(str(error))
 
     def is_running(self) -> bool:
-        # This closes the connection after the answer, which is no failure of the server.
+        # This closes the connection after the answer, although the server has not failed.
         self._address = None
         return super().is_running()
 
