@@ -223,6 +223,7 @@ class TermCodec:
             SQL: _sql_string,
             INSTANT: _instant,
         }
+        self._exact_decoders: dict[type, Callable[[type, list[tuple[Any, Any]]], Any]] = {}
         self._packer = self._create_packer(autoreset=False)
         self.pack_raw: Callable[[Any], bytes] = self._create_packer(autoreset=True).pack
         """An unchecked `pack`, which may raise any exception.
@@ -429,19 +430,21 @@ class TermCodec:
         return self._decode_checked_map(pairs)
 
     def _struct(self, pairs: list[tuple[Any, Any]]) -> Any:
-        names, values = zip(*pairs)  # noqa: B905 - a keyword costs as much as the rest
-        name = values[0]
+        name = pairs[0][1]
         if name.__class__ is not str:
             raise ProtocolError("struct without a type name")
         cls = TYPES.get(name)
         if cls is None or isinstance(cls, dict):
             return self._miss_struct(name)
-        if names[1:] == cls.mesh_keys:
-            return cls(*values[1:])
+        decode_exact = self._exact_decoders.get(cls)
+        if decode_exact is None:
+            decode_exact = self._exact_decoders[cls] = _exact_decoder(cls.mesh_keys)
+        if (value := decode_exact(cls, pairs)) is not None:
+            return value
         constructor: Callable[..., Any] = cls
-        if values[-1].__class__ is _UnknownFields:
-            constructor, pairs = ExtendedConstructor(cls, bytes(values[-1])), pairs[:-1]
-        elif _unknown_keys(cls, names):
+        if pairs[-1][1].__class__ is _UnknownFields:
+            constructor, pairs = ExtendedConstructor(cls, bytes(pairs[-1][1])), pairs[:-1]
+        elif _unknown_keys(cls, [key for key, _ in pairs]):
             raise _NeedsSeparation("struct whose type was redefined during decoding")
         received_fields = {key: value for key, value in pairs[1:] if key.__class__ is str}
         if len(received_fields) != len(pairs) - 1:
@@ -777,8 +780,7 @@ def _variant_encoder(cls: type[Variant]) -> Callable[[Any], dict[Any, Any]]:
 def _fields_encoder(head: dict[int, str], slots: dict[Any, str]) -> Callable[[Any], dict[Any, Any]]:
     """Return the function `lambda value: {**head, key: value.slot, …}` for the items of `slots`.
 
-    A dict display is three times as fast as `dict(zip(…))`. The function is compiled from an AST,
-    once for each class, so no name is ever parsed as source code.
+    A dict display is three times as fast as `dict(zip(…))`.
     """
     value = ast.Name("value", ast.Load())
     display = ast.Dict(
@@ -788,8 +790,34 @@ def _fields_encoder(head: dict[int, str], slots: dict[Any, str]) -> Callable[[An
             *(ast.Attribute(value, slot, ast.Load()) for slot in slots.values()),
         ],
     )
-    parameters = ast.arguments([], [ast.arg("value")], None, [], [], None, [])
-    tree = ast.fix_missing_locations(ast.Expression(ast.Lambda(parameters, display)))
+    return _compiled(["value"], display)
+
+
+def _exact_decoder(keys: tuple[str, ...]) -> Callable[[type, list[tuple[Any, Any]]], Any]:
+    """Return the function `lambda cls, pairs: cls(pairs[1][1], …)` for a struct with `keys`.
+
+    It returns None unless the pairs after the first have exactly those keys, in order. Indexing is
+    twice as fast as `zip(*pairs)`.
+    """
+    pairs = ast.Name("pairs")
+
+    def part(index: int, half: int) -> ast.expr:
+        return ast.Subscript(ast.Subscript(pairs, ast.Constant(index)), ast.Constant(half))
+
+    found = [ast.Call(ast.Name("len"), [pairs]), *(part(at + 1, 0) for at in range(len(keys)))]
+    result: ast.expr = ast.Call(ast.Name("cls"), [part(at + 1, 1) for at in range(len(keys))])
+    tests: list[ast.expr] = [
+        ast.Compare(actual, [ast.Eq()], [ast.Constant(expected)])
+        for actual, expected in zip(found, [len(keys) + 1, *keys], strict=True)
+    ]
+    is_exact = ast.BoolOp(ast.And(), tests) if keys else tests[0]
+    return _compiled(["cls", "pairs"], ast.IfExp(is_exact, result, ast.Constant(None)))
+
+
+def _compiled(names: list[str], body: ast.expr) -> FunctionType:
+    """Return a lambda with these parameters. An AST ensures that no name is parsed as code."""
+    parameters = ast.arguments(args=[*map(ast.arg, names)])
+    tree = ast.fix_missing_locations(ast.Expression(ast.Lambda(parameters, body)))
     constants = compile(tree, __file__, "eval").co_consts
     return FunctionType(
         next(constant for constant in constants if isinstance(constant, CodeType)), globals()
