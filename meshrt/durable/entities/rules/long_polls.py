@@ -10,7 +10,7 @@ from itertools import count
 from typing import Final, NamedTuple
 
 from meshrt.durable.entities.rules.protocol import Abandonment
-from meshrt.durable.entities.rules.turn import State, Turn
+from meshrt.durable.entities.rules.turn import ABSENT, State, Turn
 from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
 
@@ -41,6 +41,8 @@ class LongPolls:
 
     def park(self, turn: Turn, now: float) -> None:
         """Keep a turn whose guard was false."""
+        # It outlives this version of the state, and possibly the activation.
+        turn.before = turn.after = ABSENT
         self._parked.setdefault(turn.request.address, {})[turn] = None
         self._calls.setdefault(_call_of(turn), []).append(turn)
         self.count += 1
