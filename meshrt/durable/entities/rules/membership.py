@@ -166,6 +166,10 @@ class Membership:
         """Return the other members."""
         return [member for member in self.members.values() if member.id != self.me.id]
 
+    def seen_alive(self) -> list[Member]:
+        """Return the other members that have committed while this one has waited to join."""
+        return [member for member in self.others() if member.id in self._seen_alive]
+
     def expired_members(self) -> list[Member]:
         """Return the members to evict."""
         return [

@@ -115,6 +115,19 @@ def test_restarted_node_waits_for_its_former_row_without_a_warning(
     assert (ask(restarted, "add", 1), restarted.log) == ((OK, 1), [])
 
 
+def test_pause_of_a_restarted_node_does_not_make_its_former_row_a_twin(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    pair[0].kill()
+    restarted = cluster.start(pair[0].name)
+    call = restarted.call(BOX, "add", 1)
+    cluster.until(lambda: restarted.writer.is_refused)
+    restarted.is_paused = pair[1].is_paused = True
+    cluster.run(2.0)
+    restarted.is_paused = pair[1].is_paused = False
+    assert (cluster.outcome(call), restarted.log) == ((OK, 1), [])
+
+
 @pytest.mark.parametrize("is_needed", [False, True])
 def test_configured_node_never_joins_as_a_standalone_program(
     cluster: Cluster, is_needed: bool
