@@ -20,14 +20,14 @@ MESSAGES = {
     "HTTP request": {"calls": 61, "statements": 0},
 }
 SQLITE = {
-    "entity call": {"calls": 323, "statements": 2, "commits": 1},
+    "entity call": {"calls": 352, "statements": 2, "commits": 1},
     "entity call, 64 callers": {"calls": 132, "statements": 65 / 64, "commits": 1 / 64},
     "workflow step": {"calls": 732, "statements": 3, "commits": 1},
     "run of 5 steps, 64 callers": {"calls": 3741, "statements": 966 / 64, "commits": 6 / 64},
     "queued job, 64 callers": {"calls": 3736, "statements": 1484 / 64, "commits": 5 / 64},
 }
 POSTGRES = {
-    "entity call": {"calls": 383, "statements": 1, "commits": 1, "writes": 2},
+    "entity call": {"calls": 420, "statements": 1, "commits": 1, "writes": 2},
     "entity call, 64 callers": {
         "calls": 142,
         "statements": 1 / 64,
