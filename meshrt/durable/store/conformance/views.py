@@ -179,6 +179,34 @@ async def check_versions_of_a_view_share_a_table_with_changing_indexes(nodes: No
     expect(await store.select('SELECT * FROM "order"'), [("a", 1)])
 
 
+async def check_common_version_shows_the_columns_that_two_versions_share(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    store = node.store
+    old = CENTS._replace(columns=(*CENTS.columns, Column("tax", "Int", False)))
+    new = CENTS._replace(columns=(*CENTS.columns, Column("fee", "Int", False)))
+    changes = await published_view(store, "Cart", old)
+    await node.apply(states=[state(b"sa")], views=[changes._replace(rows=[(b"sa", (1, 2))])])
+    expect((await view_catalogue.without_new_columns(store, "Cart", new)).columns, CENTS.columns)
+    await view_catalogue.create(store, "Cart", new)
+    others = await view_catalogue.other_columns(store, changes.layout)
+    # A store that replaces whole rows has no column to reset.
+    expect(len(others), int(store.view_dialect().UPDATES_ROWS))
+    entries = await view_catalogue.read(store)
+    (source,) = [view for view in entries if view.id == changes.id]
+    shared = frozenset.intersection(*[frozenset(view.names) for view in entries])
+    await view_catalogue.create_common(store, source, shared, entries)
+
+    async def common() -> view_catalogue.Entry:
+        known = [view.id for view in entries]
+        (view,) = [view for view in await view_catalogue.read(store) if view.id not in known]
+        return view
+
+    await view_catalogue.inherit(store, await common(), source, is_mixed=False)
+    for _ in range(1 if view_catalogue.publishes_atomically(store) else 3):
+        await view_catalogue.publish(store, await common(), is_patient=True)
+    expect(await store.select('SELECT * FROM "order"'), [("a", 1)])
+
+
 async def check_version_writes_a_table_with_removed_columns_of_all_types(nodes: Nodes) -> None:
     node = await nodes.join(1)
     removed = [Column(type.lower(), type, False) for type in node.store.view_dialect().TYPES]
