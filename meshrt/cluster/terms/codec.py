@@ -806,9 +806,9 @@ def _exact_decoder(keys: tuple[str, ...]) -> Callable[[type, list[tuple[Any, Any
 
     found = [ast.Call(ast.Name("len"), [pairs]), *(part(at + 1, 0) for at in range(len(keys)))]
     result: ast.expr = ast.Call(ast.Name("cls"), [part(at + 1, 1) for at in range(len(keys))])
+    expected = [ast.Constant(len(keys) + 1), *map(ast.Constant, keys)]
     tests: list[ast.expr] = [
-        ast.Compare(actual, [ast.Eq()], [ast.Constant(expected)])
-        for actual, expected in zip(found, [len(keys) + 1, *keys], strict=True)
+        ast.Compare(left, [ast.Eq()], [right]) for left, right in zip(found, expected, strict=True)
     ]
     is_exact = ast.BoolOp(ast.And(), tests) if keys else tests[0]
     return _compiled(["cls", "pairs"], ast.IfExp(is_exact, result, ast.Constant(None)))

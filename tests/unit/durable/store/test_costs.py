@@ -53,8 +53,10 @@ from meshrt.durable.store.shards import shards_of
 from meshrt.durable.store.sqlite.store import SqliteStore
 from meshrt.durable.store.tables import CLEARED_TABLES, SqlStore
 from tests.support.postgres.pooler import pgbouncer
+from tests.support.postgres.server import temporary_server
 from tests.support.tiers import slow
 from tests.unit.durable.store.costs import MEMBER, assert_constant, counting, without_autovacuum
+lazy from tests.support.postgres.databases import connect
 
 # The key, shard, due time and timer name of message number `n`. `{n}` is `n` as bytes.
 BACKLOGS = {
@@ -300,18 +302,17 @@ def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: 
     assert_constant(small, large)
 
 
-@pytest.mark.slow
-def test_replaced_pages_hardly_grow_the_table_of_postgresql_even_without_a_vacuum(
-    postgres: str,
-) -> None:
+@pytest.mark.external
+@pytest.mark.usefixtures("postgres_server")
+def test_replaced_pages_hardly_grow_the_table_of_postgresql_even_without_a_vacuum() -> None:
     generator = random.Random(1)
     size = "SELECT pg_total_relation_size('_mesh_store_journal')"
 
     def pages(ids: Iterable[int]) -> list[JournalRow]:
         return [page(id, generator.randbytes(generator.randrange(700, 1900))) for id in ids]
 
-    async def main() -> None:
-        async with aclosing(PostgresStore(postgres)) as store:
+    async def main(url: str) -> None:
+        async with aclosing(PostgresStore(url)) as store:
             node = await without_autovacuum(store)
             await node.apply(pages=pages(range(300)))
             ((before,),) = await store.select(size)
@@ -319,7 +320,10 @@ def test_replaced_pages_hardly_grow_the_table_of_postgresql_even_without_a_vacuu
                 await node.apply(pages=pages(generator.sample(range(300), 3)))
             assert (await store.select(size))[0][0] < 1.6 * before
 
-    trio.run(main)
+    # On a shared server, another test's open transaction would keep the old rows from being pruned.
+    with temporary_server() as server:
+        connect(server.url).finish()
+        trio.run(main, server.url)
 
 
 @pytest.mark.slow
