@@ -6,6 +6,7 @@ import pytest
 
 from meshrt.cluster.terms.stored import decode_state, encode_state
 from meshrt.durable.entities.pages import layout, limits, plan, reading
+from meshrt.durable.entities.rules import activation
 from meshrt.durable.entities.rules.protocol import OK, PANICKED, REFUSED, UNKNOWN
 from meshrt.durable.store.interface import INTERNAL_PREFIX, REWRITE, StoreUnavailable, encode_key
 from meshrt.process.core.held_effects import HeldEffects
@@ -119,6 +120,18 @@ def test_state_that_becomes_small_gets_a_plain_row_again(cluster, node):
     for count in (75, 70):
         assert ask(node, "replace", (List.adopt(["x" * 100] * count), Map())) == OK
     assert (root(cluster), pages(cluster)) == (encode_state(stored(cluster)), {})
+
+
+def test_large_row_of_an_earlier_release_gets_pages_at_its_next_change(cluster, node, monkeypatch):
+    with monkeypatch.context() as earlier:
+        earlier.setattr(activation, "encode_small", encode_state)
+        assert ask(node, "fill", 9000, target=OTHER) == OK
+    state = stored(cluster, OTHER)
+    assert pages(cluster, OTHER) == {}
+    node.kill()
+    assert ask(cluster.start("n2"), "edit", 1, target=OTHER) == OK
+    assert len(root(cluster, OTHER)) < 100
+    assert stored(cluster, OTHER) == edited(state, 1)
 
 
 def test_state_of_the_runtime_has_no_pages(cluster, node):
