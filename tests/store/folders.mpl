@@ -21,14 +21,28 @@ struct Folder do
   history :: List<Event> = []
 end
 
-fn events() = for number in 0..1000 do Event { number, status: Opened } end
+fn events() = for number in 0..1000 do
+  Event {
+    number,
+    status: Opened
+  }
+end
 
 fn note(number :: Int) do
-  Note { text: "Note ${number}", status: if number == 234 do Archived else Draft end }
+  Note {
+    text: "Note ${number}",
+    status: if number == 234 do
+      Archived
+    else
+      Draft
+    end
+  }
 end
 
 @entity service Folders do
-  fn init(size :: Int) = Folder { notes: for number in 0..size do note(number) end }
+  fn init(size :: Int) = Folder { notes: for number in 0..size do
+    note(number)
+  end }
 
   call Record() :: () do |folder|
     (%{folder | history: events()}, ())
@@ -40,7 +54,9 @@ end
 
   call Summary() :: String do |folder|
     let size = folder.notes.length()
-    let notes = for number in 0..size do note(number) end
+    let notes = for number in 0..size do
+      note(number)
+    end
     (folder, "${size} ${folder.notes == notes} ${folder.history == events()}")
   end
 end

@@ -98,7 +98,7 @@ def test_rollback_keeps_a_large_field_whose_types_the_old_build_lacks(folder: St
 def test_build_without_a_variant_that_only_a_page_has_is_refused(
     folder: Store, variant: str
 ) -> None:
-    unfit = edited("unfit.mpl", (f"  {variant}\n", ""), (f" {variant} ", " Draft "))
+    unfit = edited("unfit.mpl", (f"\n  {variant}\n", "\n"), (f" {variant}\n", " Draft\n"))
     result = folder.meshc("compat", unfit)
     assert result.returncode == 1 and variant in result.stdout + result.stderr
     assert "Main.Folders 500" in result.stdout + result.stderr

@@ -13,7 +13,9 @@ fn grow(items :: List<Int>, left :: Int) -> List<Int> do
   if left == 0 do
     items
   else
-    let recent = items |> List.reverse() |> List.take(2)
+    let recent = items
+      |> List.reverse()
+      |> List.take(2)
     grow(items.append(recent.sum()), left - 1)
   end
 end

@@ -20,17 +20,27 @@ struct Cards do
 end
 
 fn spin(rounds :: Int, total :: Int) -> Int do
-  if rounds == 0 do total else spin(rounds - 1, (total * 31 + rounds) % 1000003) end
+  if rounds == 0 do
+    total
+  else
+    spin(rounds - 1, (total * 31 + rounds) % 1000003)
+  end
 end
 
 @entity service Board do
   fn init(name :: String) do
     println("init ${name.length()}")
-    Cards { cards: Map.new(), pin: Pin { digits: "hidden-digits" }, title: "private-title" }
+    Cards {
+      cards: Map.new(),
+      pin: Pin { digits: "hidden-digits" },
+      title: "private-title"
+    }
   end
 
   call Fill(count :: Int) :: Int do |board|
-    let cards = Map.from_list(for n in 0..count do (n, "card ${n}") end)
+    let cards = Map.from_list(for n in 0..count do
+      (n, "card ${n}")
+    end)
     (%{board | cards: cards}, count)
   end
 
