@@ -25,11 +25,11 @@ is generated from them, and the tests compile the examples.
 """
 
 import re
-from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
 from meshc.diagnostics.suggest import suggest
+from meshc.records import dataclass
 from meshrt.system.terminal import apply_style
 
 _PAGES = Path(__file__).with_name("pages")

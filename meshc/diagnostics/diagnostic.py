@@ -1,9 +1,10 @@
 """Data model for the errors, warnings and hints that compiler passes report."""
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum, auto
 from typing import Literal
 
+from meshc.records import dataclass
 from meshc.source import Source, Span
 
 

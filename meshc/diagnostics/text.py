@@ -9,9 +9,9 @@ multiples of four, wide East Asian characters take two cells, and combining char
 
 import re
 import unicodedata
-from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.records import dataclass
 from meshc.source import Source, Span
 from meshrt.system.redaction import hide_url_credentials
 from meshrt.system.terminal import apply_style, cell_width, escape_controls, is_control

@@ -19,12 +19,13 @@ changes.
 """
 
 from collections.abc import Callable, Container, Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
 from meshc.ranges.equations import Unknowns
 from meshc.ranges.interpreter import Interpreter, Key, RangeFacts, applied_function
 from meshc.ranges.intervals import FULL, Interval
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 from meshc.types.declarations.declarations import pattern_names

@@ -21,6 +21,7 @@ ALLOWED = {
     "meshrt/values/adt.py": "completes the classes of a program",
     "meshrt/values/slots.py": "completes the classes of a program",
     "meshrt/values/collections/list.py": "unwraps its own static method",
+    "meshc/records.py": "completes the dataclasses of the compiler",
     "meshc/syntax/item_cache.py": "moves the spans in the fields of a node",
     "meshrt/regex/reader.py": "copies fields",
     "meshrt/regex/syntax.py": "sets flags",

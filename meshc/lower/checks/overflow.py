@@ -6,12 +6,12 @@ the check, and a comparison needs only half of it.
 """
 
 import ast
-from dataclasses import dataclass
 
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.queries import bit_length_operand, is_stable
 from meshc.lower.pyast.rewriting import is_name
 from meshc.ranges.intervals import INT_MAX, INT_MIN
+from meshc.records import dataclass
 
 
 @dataclass(slots=True)

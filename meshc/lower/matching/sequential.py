@@ -6,11 +6,11 @@ steps. The variables in a guard are aliases for parts of the subject.
 
 import ast
 from collections.abc import Sequence
-from dataclasses import dataclass
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements
 from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.patterns import Match, match
+from meshc.records import dataclass
 from meshc.syntax import tree
 
 

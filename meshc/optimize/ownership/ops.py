@@ -7,8 +7,10 @@ place of a path means that the value is untracked, and it counts as shared.
 
 import ast
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import NamedTuple
+
+from meshc.records import dataclass
 
 Path = tuple[str, ...]
 

@@ -8,7 +8,7 @@ that nothing is shared and iterates to a fixed point.
 
 import ast
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from meshc.lower.pyast.option_result import ERR
 from meshc.optimize.ownership.liveness import Liveness, is_entry_live, is_live
@@ -28,6 +28,7 @@ from meshc.optimize.ownership.ops import (
     Update,
     overlap,
 )
+from meshc.records import dataclass
 
 Sharing = frozenset[Path]
 _OWNED: Sharing = frozenset()

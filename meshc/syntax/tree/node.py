@@ -1,7 +1,6 @@
 """The base class of all AST nodes."""
 
-from dataclasses import dataclass
-
+from meshc.records import dataclass
 from meshc.source import Span
 
 

@@ -1,7 +1,6 @@
 """AST nodes for patterns."""
 
-from dataclasses import dataclass
-
+from meshc.records import dataclass
 from meshc.source import Span
 from meshc.syntax.tree.node import Node
 

@@ -1,7 +1,6 @@
 """AST nodes for type annotations."""
 
-from dataclasses import dataclass
-
+from meshc.records import dataclass
 from meshc.syntax.tree.node import Node
 
 

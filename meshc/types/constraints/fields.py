@@ -1,11 +1,11 @@
 """Struct field types, and the constraint for field access on a type that is not yet known."""
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 from meshc.diagnostics.suggest import did_you_mean
+from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation

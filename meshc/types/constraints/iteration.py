@@ -6,8 +6,8 @@
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
 
+from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance

@@ -5,9 +5,9 @@ becomes Json only where the type `Json` is written, or where it is valid by cons
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of
 from meshc.syntax.tree import Span

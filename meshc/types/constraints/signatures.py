@@ -6,9 +6,10 @@ chooses the error type of `try_from` and the types that the interface omits.
 """
 
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 
+from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import default_instance

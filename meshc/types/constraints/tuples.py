@@ -7,8 +7,8 @@ so it represents one inferred tuple type.
 """
 
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass
 
+from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.solver import Context, Obligation

@@ -16,10 +16,11 @@ to the result of the call, provided that every result of the function continues 
 """
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks, selectors
 from meshc.syntax.walk import children, descendants

@@ -1,7 +1,8 @@
 """Symbol table entries for functions and their overloads."""
 
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from meshc.records import dataclass
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

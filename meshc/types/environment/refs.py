@@ -1,9 +1,10 @@
 """Resolved references, which record the target of each name for effect analysis and lowering."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from itertools import chain
 
+from meshc.records import dataclass
 from meshc.types.terms.term import Type
 from meshrt.library.functions import LibraryFunction
 

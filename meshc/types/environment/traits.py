@@ -8,8 +8,9 @@ If an interface omits an annotation, as in `fn scale(self, factor)`, each impl c
 This is modelled as an *implied* associated type, named after the method and the position.
 """
 
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from meshc.records import dataclass
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span

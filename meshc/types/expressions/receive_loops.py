@@ -8,8 +8,8 @@ result, as a function does that collects replies.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
 
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.branching import branch_blocks, selectors
 from meshc.syntax.tail_calls import final_statements, results_of, tail_callees

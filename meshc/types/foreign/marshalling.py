@@ -1,8 +1,8 @@
 """Rules for which types can be converted between Mesh and Python."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 
+from meshc.records import dataclass
 from meshc.types.terms.term import (
     ANYTHING,
     UNIT,

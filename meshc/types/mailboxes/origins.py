@@ -10,9 +10,10 @@ that no function in it can take a function, which is nearly every value.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import NamedTuple
 
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of
 from meshc.syntax.walk import children, descendants

@@ -20,8 +20,8 @@ of only one of them.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from meshc.records import dataclass
 from meshc.types.matching.normalized_patterns import Head, Shape, Shapes, Step
 
 Place = tuple[Step, ...]

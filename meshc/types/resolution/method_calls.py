@@ -6,9 +6,9 @@ because only one trait or standard library type defines it.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
 from meshc.diagnostics.suggest import did_you_mean
+from meshc.records import dataclass
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import expect_coercible

@@ -13,11 +13,12 @@ part of the scheme.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from itertools import count
 from math import inf
 from operator import is_
 
+from meshc.records import dataclass
 from meshc.source import Source
 from meshc.syntax.tree import Span
 

@@ -13,9 +13,9 @@ The traversal uses an explicit stack, so deep types cannot overflow the Python s
 both sides share are recognized by identity and skipped.
 """
 
-from dataclasses import dataclass
 from typing import Any, Literal
 
+from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.terms.service_pids import instance_pairs
 from meshc.types.terms.term import (
