@@ -1,4 +1,4 @@
-"""The fuzz command: ./scripts/check fuzz [cluster | programs | optimizer | soundness] [OPTIONS]"""
+"""The fuzz command: ./scripts/check fuzz [KIND] [OPTIONS]"""
 
 import argparse
 import ast
@@ -16,7 +16,7 @@ from pathlib import Path
 
 from meshrt.system.cores import usable_cores
 from tests.fuzz import decoders, programs, states
-from tests.fuzz.differential import compare
+from tests.fuzz.differential import compare, projects
 from tests.fuzz.soundness import campaign
 from tests.fuzz.workers import Progress, in_parallel
 from tests.support.command_arguments import positive
@@ -32,6 +32,7 @@ TARGETS: dict[str, Target] = {
 COMPILER_TARGETS: dict[str, Target] = {
     "programs": programs.programs,
     "optimizer": compare.check_random_program,
+    "projects": projects.check_random_project,
 }
 """Targets that compile and run code, which the audit hook forbids for the cluster's targets."""
 ROOT = Path(__file__).parents[2]
@@ -159,7 +160,7 @@ def fuzz(options: argparse.Namespace) -> int:
         f"failed; the slowest took {1000 * slowest[0]:.0f} ms (seed {slowest[1]}); "
         f"memory grew by {grown:,} KiB at most"
     )
-    if options.target == "optimizer":
+    if options.target in ("optimizer", "projects"):
         print(f"the type checker rejected {rejected} of the programs")
     return status
 
@@ -183,7 +184,8 @@ def main(arguments: list[str]) -> int:
         description="Fuzz the runtime or the compiler. `cluster` (the default) feeds random and "
         "mutated input to the cluster's decoders and state machines. `programs` compares the "
         "output of random programs with a model of the language. `optimizer` runs random "
-        "programs with and without the optimizer and compares the results. `soundness` runs "
+        "programs with and without the optimizer and compares the results. `projects` does the "
+        "same for programs of several modules, with services and edits. `soundness` runs "
         "generated and mutated programs in the checked build. An input depends only on its seed.",
     )
     parser.add_argument(

@@ -15,6 +15,7 @@ from random import Random
 from string import Template
 
 from tests.fuzz.generators.blind_forms import OF_BLIND
+from tests.fuzz.generators.service_forms import OF_SERVICES
 from tests.fuzz.generators.state_forms import DEFINITIONS, KEY_DEFINITIONS, OF_ALL, OF_KINDS
 from tests.fuzz.generators.state_model import TooLong, output
 
@@ -23,6 +24,8 @@ _HOLE = re.compile(r"@(int|step)|@(\w+)(?:\.([AB]))?\(([\w.]*)(?:, ([\w.]+))?\)"
 _LINE_BREAK = re.compile(
     r"; |(?<=\bdo) |(?<=\belse) | (?=(?:end|else)\b)|(?<=->) (?=let|for|println)"
 )
+_MEMBERS = ("init", "call", "cast", "terminate")
+_HAS_N = re.compile(r"fn|(call|cast) [^|]*\bn :: Int")
 _RETURNS_EARLY = re.compile(r"\?|\breturn\b")
 # In the grammar, the Int variables are named i, j, m and n.
 _SHOWS_WHOLE = re.compile(r"""println\(".*\$\{(\$s|old|'[^ijmn])""")
@@ -61,7 +64,21 @@ def random_state(seed: int) -> tuple[str, str]:
                 return text, output(text)
 
 
-def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
+def random_service(seed: int) -> str:
+    """Return the source of a program with `seed % 3` hazards, whose state belongs to a service.
+
+    The model has no processes, so the output is unknown, and the program may run for a long time.
+    """
+    random = Random(seed)
+    while True:
+        text = _with_hazards(random, seed % 3, is_blind=seed % 2 == 1, is_served=True)
+        if text is not None and text.count("\n") <= 2 * _MAX_LINES:
+            return text
+
+
+def _with_hazards(
+    random: Random, count: int, *, is_blind: bool, is_served: bool = False
+) -> str | None:
     """Return a program with `count` hazards, or None if it has no site for the next hazard.
 
     The program is regenerated from the same seed for each hazard, so it is identical up to that
@@ -71,7 +88,7 @@ def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
     hazards: list[int] = []
     while True:
         program = _Program(seed, hazards, is_blind=is_blind)
-        text = program.text()
+        text = program.text(is_served=is_served)
         if len(hazards) == count:
             return text
         sites = [site for site in program.sites if site > max(hazards, default=0)]
@@ -99,8 +116,8 @@ def _without(forms: dict[str, list[str]], unwanted: re.Pattern[str]) -> dict[str
     return defaultdict(list, kept)
 
 
-_FORMS = _forms(OF_KINDS + OF_ALL)
-_BLIND_FORMS = _without(_forms(OF_KINDS + OF_ALL + OF_BLIND), _SHOWS_WHOLE)
+_FORMS = _forms(OF_KINDS + OF_ALL + OF_SERVICES)
+_BLIND_FORMS = _without(_forms(OF_KINDS + OF_ALL + OF_SERVICES + OF_BLIND), _SHOWS_WHOLE)
 # A single form that shares a buffer forces every list that can reach it to be boxed.
 _UNSHARED_FORMS = _without(_BLIND_FORMS, _SHARES_BUFFER)
 
@@ -112,6 +129,15 @@ def _indented(definition: str) -> str:
         lines.append("  " * (depth - line.startswith(("end", "else"))) + line)
         depth += len(re.findall(r"\bdo$|\bfn (?!\w+\()", line)) - line.startswith("end")
     return "\n".join(lines)
+
+
+def _with_service(definitions: list[str]) -> list[str]:
+    """Return the definitions, with the members of a service joined into one."""
+    members = [each for each in definitions if each.startswith(_MEMBERS)]
+    if not members:
+        return definitions
+    service = f"service Store do {'; '.join(members)} end".replace(" init(", " fn init(")
+    return [*(each for each in definitions if each not in members), service]
 
 
 @dataclass(frozen=True)
@@ -174,18 +200,21 @@ class _Program:
         self.definitions: list[str] = []
         self.functions: dict[tuple[str, _Type], list[str]] = defaultdict(list)
 
-    def text(self) -> str:
+    def text(self, *, is_served: bool) -> str:
         """Generate the program and return its source."""
         depths = [0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]
         state = self._type(self.random.choice(depths[1:] + depths[2:] if self.is_blind else depths))
         role, depth = ("tight", 0) if self.is_tight else ("main", self.random.randint(2, 4))
-        main = self._code(_Hole(role, state, "", (), depth, True))
-        definitions = [*KEY_DEFINITIONS, *self.definitions, f"fn main() do {main} end"]
+        main = self._code(
+            _Hole("served" if is_served else role, state, "", (), depth + is_served, True)
+        )
+        definitions = [*KEY_DEFINITIONS, *_with_service(self.definitions)]
+        definitions.append(f"fn main() do {main} end")
         for definition in reversed(self.of_types):
             name = re.findall(r"\w+", definition)[1]
             if any(name in other for other in definitions):
                 definitions.insert(0, definition)
-        return "\n\n".join(map(_indented, definitions)) + "\n"
+        return re.sub(r"do\s+\|s\|", "do |s|", "\n\n".join(map(_indented, definitions))) + "\n"
 
     def _type(self, depth: int) -> _Type:
         kinds = ["Map", "Map", "Map", "List", "List", "Tree"]
@@ -226,7 +255,7 @@ class _Program:
         role, kind = "try" if hole.role in _WRAPPERS else hole.role, hole.type.kind
         site = next(self.numbers)
         if hole.type.parts and self.forms[f"{role}!"]:
-            self.sites += [site] * (1 if role in ("new", "read") else 6)
+            self.sites += [site] * {"new": 1, "read": 1, "use": 30}.get(role, 6)
             if site in self.hazards:
                 own = self.forms[f"{role}! {kind}"]
                 return self.random.choice(self.random.choice([own, []]) or self.forms[f"{role}!"])
@@ -277,7 +306,7 @@ class _Program:
         # Expand all definitions first, so that a function's clauses stay adjacent and follow their
         # dependencies.
         definitions = [
-            self._filled(line, replace(hole, ints=("n",) if line.startswith("fn") else ()))
+            self._filled(line, replace(hole, ints=("n",) if _HAS_N.match(line) else ()))
             for line in needed
         ]
         self.definitions += definitions
