@@ -1,7 +1,7 @@
 """Dates and times.
 
-Python's `datetime` is not used for them, because it stops at the year 9999 and its `strftime`
-depends on the locale.
+Values are not Python's `datetime`, because it stops at the year 9999 and its `strftime` depends on
+the locale.
 
     civil          conversion between day numbers and calendar dates
     cron           cron schedules

@@ -1,8 +1,10 @@
 """Conversion between day numbers and dates of the proleptic Gregorian calendar.
 
-Day 0 is 1970-01-01. Internally, years start in March (H. Hinnant, "chrono-Compatible Low-Level Date
-Algorithms", 2013).
+Day 0 is 1970-01-01. Python's `datetime` supports only the years 1 to 9999, so other years are
+shifted into that range by multiples of 400 years, after which the calendar repeats.
 """
+
+from datetime import date, timedelta
 
 lazy from meshrt.values.calendar.precise_instant import PreciseInstant
 
@@ -13,12 +15,21 @@ __mesh_preemptible__ = True
 DAY = 86_400_000
 """The number of milliseconds in a day."""
 
+CYCLE_DAYS = 146_097
+"""The number of days in 400 years."""
+
+CYCLE = CYCLE_DAYS * DAY
+"""The number of milliseconds in 400 years."""
+
+MILLISECOND = timedelta(milliseconds=1)
+
 FIRST = -8334601228800000
 """The earliest supported instant, 1 January of the year -262143."""
 
 LAST = 8210266876799999
 """The latest supported instant, the last millisecond of the year 262142."""
 
+_EPOCH_ORDINAL = date(1970, 1, 1).toordinal()
 _MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 
 
@@ -41,26 +52,15 @@ def in_range(instant: Instant) -> bool:
 
 def days_from_civil(year: int, month: int, day: int) -> int:
     """Return the number of days from 1970-01-01 to a date."""
-    if month <= 2:
-        year -= 1
-    era, year_of_era = divmod(year, 400)
-    day_of_year = (153 * ((month + 9) % 12) + 2) // 5 + day - 1
-    day_of_era = year_of_era * 365 + year_of_era // 4 - year_of_era // 100 + day_of_year
-    return era * 146097 + day_of_era - 719468
+    cycles, years = divmod(year - 1970, 400)
+    first = date(1970 + years, month, 1).toordinal() - _EPOCH_ORDINAL
+    return cycles * CYCLE_DAYS + first + day - 1
 
 
 def civil_from_days(days: int) -> tuple[int, int, int]:
     """Return the year, month and day of the date that is `days` days after 1970-01-01."""
-    era, day_of_era = divmod(days + 719468, 146097)
-    year_of_era = (
-        day_of_era - day_of_era // 1460 + day_of_era // 36524 - day_of_era // 146096
-    ) // 365
-    day_of_year = day_of_era - (365 * year_of_era + year_of_era // 4 - year_of_era // 100)
-    shifted_month = (5 * day_of_year + 2) // 153
-    day = day_of_year - (153 * shifted_month + 2) // 5 + 1
-    month = (shifted_month + 2) % 12 + 1
-    year = era * 400 + year_of_era
-    return year + 1 if month <= 2 else year, month, day
+    shifted = date.fromordinal(days % CYCLE_DAYS + _EPOCH_ORDINAL)
+    return shifted.year + days // CYCLE_DAYS * 400, shifted.month, shifted.day
 
 
 def days_in_month(year: int, month: int) -> int:
@@ -74,5 +74,4 @@ def is_date(year: int, month: int, day: int) -> bool:
 
 def year_text(year: int) -> str:
     """Format a year with at least four digits, and with a sign if it is outside 0 to 9999."""
-    sign = "" if 0 <= year <= 9999 else "-" if year < 0 else "+"
-    return f"{sign}{abs(year):04}"
+    return str(year).zfill(4) if 0 <= year <= 9999 else f"{year:+05}"

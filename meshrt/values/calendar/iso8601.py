@@ -1,12 +1,13 @@
 """Timestamps in the format of RFC 3339, with the expanded years of ISO 8601."""
 
+from datetime import UTC, datetime
+
 from meshrt.values.calendar.civil import (
+    CYCLE,
     DAY,
-    civil_from_days,
-    days_from_civil,
+    MILLISECOND,
     from_microseconds,
     in_range,
-    is_date,
     to_microseconds,
     year_text,
 )
@@ -17,86 +18,66 @@ __mesh_preemptible__ = True
 # This leaves room for any real fraction of a second, and bounds the work for hostile input.
 _MAX_LENGTH = 1000
 
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_NAIVE_EPOCH = _EPOCH.replace(tzinfo=None)
+
+# `datetime.fromisoformat` accepts more than RFC 3339, such as week dates. The *shape* of a
+# timestamp, in which every digit is 0, excludes those forms without the time to import `re`.
+_TO_SHAPE = bytes.maketrans(b"123456789t z", b"000000000TTZ")
+_DATE_AND_TIME = b"0000-00-00T00:00:00"
+_OFFSETS = frozenset({b"Z", b"+00", b"-00", b"+00:00", b"-00:00", b"+00:00:00", b"-00:00:00"})
+
 
 def format_instant(instant: Instant) -> str:
     """Format an instant in UTC: `2024-03-10T06:00:00.999Z`, or `.999001Z` with microseconds."""
-    epoch_ms, microseconds = divmod(to_microseconds(instant), 1000)
-    days, rest = divmod(epoch_ms, DAY)
-    year, month, day = civil_from_days(days)
-    seconds, milliseconds = divmod(rest, 1000)
-    minutes, second = divmod(seconds, 60)
-    hour, minute = divmod(minutes, 60)
-    date = f"{year_text(year)}-{month:02}-{day:02}"
-    fraction = f"{milliseconds:03}{microseconds:03}".removesuffix("000")
-    return f"{date}T{hour:02}:{minute:02}:{second:02}.{fraction}Z"
+    cycles, rest = divmod(instant // 1, CYCLE)
+    text = (_NAIVE_EPOCH + MILLISECOND * rest).isoformat("T", "milliseconds")
+    if cycles:
+        text = year_text(int(text[:4]) + 400 * cycles) + text[4:]
+    if instant.__class__ is int:
+        return text + "Z"
+    return f"{text}{to_microseconds(instant) % 1000:03}Z"
 
 
 def parse_instant(text: str) -> Instant | None:
     """Return the instant of a timestamp, or None if it is invalid.
 
-    The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and an offset. A year
-    outside 0 to 9999 has a sign and four to six digits. Digits after the microseconds are dropped.
+    The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and an offset: `Z`, `±HH`,
+    `±HH:MM` or `±HH:MM:SS`. A year outside 0 to 9999 has a sign and four to six digits. Digits
+    after the microseconds are dropped. A leap second is the start of the next minute.
     """
-    if not 20 <= len(text) <= _MAX_LENGTH or not text.isascii():
+    if len(text) > _MAX_LENGTH or not text.isascii():
         return None
-    sign, width = 0, 4
-    if text[0] in "+-":
-        sign, width = -1 if text[0] == "-" else 1, text.find("-", 5, 8) - 1
-        text = text[1:]
-    # The remaining fields are at fixed positions after the year.
-    extra = width - 4
-    if extra < 0 or len(text) < 20 + extra or text[10 + extra] not in "Tt ":
+    if text < "0001":
+        # A sign sorts before the digits.
+        return _parse_distant(text)
+    shape = text.encode().translate(_TO_SHAPE)
+    offset = shape[20:].lstrip(b"0") if shape[19:21] == b".0" else shape[19:]
+    if shape[:19] != _DATE_AND_TIME or offset not in _OFFSETS or text[11:13] == "24":
         return None
-    date = _fields(text[: 10 + extra], "-", (width, 2, 2))
-    text = text[extra:]
-    time = _fields(text[11:19], ":", (2, 2, 2))
-    rest = text[19:]
-    if date is None or time is None:
+    leap = 0
+    if text[17:19] == "60":
+        text, leap = f"{text[:17]}59{text[-len(offset) :]}", 1
+    try:
+        elapsed = datetime.fromisoformat(text.upper()) - _EPOCH
+    except ValueError:
         return None
-    microseconds = 0
-    if rest[0] == ".":
-        offset_text = rest[1:].lstrip("0123456789")
-        fraction = rest[1 : len(rest) - len(offset_text)]
-        if not fraction:
-            return None
-        microseconds = int(fraction[:6].ljust(6, "0"))
-        rest = offset_text
-    offset = _offset(rest)
-    year, month, day = (sign or 1) * date[0], date[1], date[2]
-    if sign and 0 <= year <= 9999:
+    milliseconds = elapsed.days * DAY + (elapsed.seconds + leap) * 1000
+    if elapsed.microseconds:
+        return from_microseconds(milliseconds * 1000 + elapsed.microseconds)
+    return milliseconds
+
+
+def _parse_distant(text: str) -> Instant | None:
+    """Parse a timestamp whose year `datetime` does not support, by shifting the year."""
+    end = text.find("-", 4, 8)
+    if end < 0 or text[0] not in "+-0" or not text[1:end].isdigit():
         return None
-    hour, minute, second = time
-    if offset is None or not is_date(year, month, day):
+    year = int(text[:end])
+    if text[:end] != "0000" and (end < 5 or 0 <= year <= 9999 or text[0] == "0"):
         return None
-    if hour > 23 or minute > 59 or second > 60:
+    shifted = parse_instant(f"{2000 + year % 400}{text[end:]}")
+    if shifted is None:
         return None
-    minutes = hour * 60 + minute
-    if second == 60:
-        minutes, second, microseconds = minutes + 1, 0, 0
-    seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second - offset
-    instant = from_microseconds(seconds * 1_000_000 + microseconds)
+    instant = from_microseconds(to_microseconds(shifted) + (year // 400 - 5) * CYCLE * 1000)
     return instant if in_range(instant) else None
-
-
-def _offset(text: str) -> int | None:
-    """Parse `Z`, `±HH`, `±HH:MM` or `±HH:MM:SS` into the seconds ahead of UTC."""
-    if text in ("Z", "z"):
-        return 0
-    fields = _fields(text[1:], ":", (2, 2, 2)[: text.count(":") + 1])
-    if text[:1] not in ("+", "-") or fields is None:
-        return None
-    hours, minutes, seconds = (*fields, 0, 0)[:3]
-    if hours > 23 or minutes > 59 or seconds > 59:
-        return None
-    total = hours * 3600 + minutes * 60 + seconds
-    return total if text[0] == "+" else -total
-
-
-def _fields(text: str, separator: str, widths: tuple[int, ...]) -> list[int] | None:
-    """Parse fixed-width numbers between separators. Return None if `text` does not match."""
-    pieces = text.split(separator)
-    if [len(piece) for piece in pieces] != list(widths):
-        return None
-    if not all(piece.isdigit() for piece in pieces):
-        return None
-    return [int(piece) for piece in pieces]

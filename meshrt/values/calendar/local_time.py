@@ -1,6 +1,6 @@
 """Broken-down local time."""
 
-from meshrt.values.calendar.civil import DAY, civil_from_days, days_from_civil, to_microseconds
+from meshrt.values.calendar.civil import civil_from_days, days_from_civil, to_microseconds
 lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
@@ -22,11 +22,10 @@ class Moment:
     def __init__(self, instant: Instant, offset: int = 0, zone: str = "UTC") -> None:
         self.offset = offset
         self.zone = zone
-        self.days, rest = divmod(to_microseconds(instant) + offset * 1_000_000, DAY * 1000)
+        seconds, self.microsecond = divmod(to_microseconds(instant), 1_000_000)
+        self.days, seconds = divmod(seconds + offset, 86_400)
         self.year, self.month, self.day = civil_from_days(self.days)
-        seconds, self.microsecond = divmod(rest, 1_000_000)
-        minutes, self.second = divmod(seconds, 60)
-        self.hour, self.minute = divmod(minutes, 60)
+        self.hour, self.minute, self.second = seconds // 3600, seconds // 60 % 60, seconds % 60
 
     @property
     def weekday(self) -> int:

@@ -1,19 +1,17 @@
 """Time zones, from the system's database or from the package `tzdata`."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from zoneinfo import ZoneInfo, available_timezones
 
-from meshrt.values.calendar.civil import DAY, days_from_civil
+from meshrt.values.calendar.civil import CYCLE, DAY, MILLISECOND, days_from_civil
 from meshrt.values.calendar.local_time import Moment
 lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 
-# Python's `datetime` supports only the years 1 to 9999. Other years are shifted into that range by
-# multiples of 400 years, after which the calendar repeats.
+# Instants outside this range are shifted into it by whole cycles of the calendar.
 _EARLIEST = days_from_civil(2, 1, 1) * DAY
 _LATEST = days_from_civil(9998, 1, 1) * DAY
-_CYCLE = 146_097 * DAY
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _MAX_NAME_LENGTH = 64
 
@@ -60,10 +58,10 @@ def names() -> list[str]:
 
 def _python(instant: int) -> datetime:
     if instant < _EARLIEST:
-        instant = _EARLIEST + (instant - _EARLIEST) % _CYCLE
+        instant = _EARLIEST + (instant - _EARLIEST) % CYCLE
     elif instant >= _LATEST:
-        instant = _LATEST - _CYCLE + (instant - _LATEST) % _CYCLE
-    return _EPOCH + timedelta(milliseconds=instant)
+        instant = _LATEST - CYCLE + (instant - _LATEST) % CYCLE
+    return _EPOCH + MILLISECOND * instant
 
 
 def _seconds(moment: datetime) -> int:

@@ -267,3 +267,39 @@ def test_weeks_begin_on_mondays(instant: int) -> None:
         monday = dates.truncate(instant, Atom("week"))
         assert dates.weekday(monday) == 1
         assert 0 <= instant - monday < 7 * 86_400_000
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        # `datetime.fromisoformat` accepts these.
+        *("2024-03-10T24:00:00Z", "2024-W10-7T06:00:00Z", "20240310T060000Z", "2024-03-10T06:00Z"),
+        *("2024-03-10_06:00:00Z", "2024-03-10T06:00:00,5Z", "2024-03-10T06:00:00+0100"),
+        *("2024-03-10T06:00:00+01:00:00.5", "2024-03-10T06:00:00"),
+        # Fields that are out of range.
+        *("2023-02-29T06:00:00Z", "2024-03-10T06:00:61Z", "2024-03-10T06:00:00+01:60"),
+        *("2024-03-10T06:00:00+00:00:60", "2024-03-10T06:00:00+24:00", "2024-03-10T06:00:00.Z"),
+        *("-0100-02-29T06:00:00Z", "+262143-01-01T00:00:00Z", "-262143-01-01T00:00:00+00:01"),
+        # Years in the wrong form.
+        *("+2024-03-10T06:00:00Z", "-0000-03-10T06:00:00Z", "-001-03-10T06:00:00Z"),
+        *("00000-03-10T06:00:00Z", "-1_00-03-10T06:00:00Z", " 10000-03-10T06:00:00Z", "", "-"),
+        *("2024-03-1٣T06:00:00Z", "2024-03-10T06:00:00\ud800", f"2024-03-10T06:00:00.{'1' * 980}Z"),
+    ],
+    ids=lambda text: ascii(text[:32]),
+)
+def test_timestamp_outside_rfc_3339_is_rejected(text: str) -> None:
+    assert dates.from_iso8601(text) == Err("invalid ISO 8601 datetime")
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("2016-12-31t23:59:60.5z", "2017-01-01T00:00:00.000Z"),
+        ("9999-12-31 23:59:60-01", "+10000-01-01T01:00:00.000Z"),
+        ("0001-01-01T00:00:00+00:00:01", "0000-12-31T23:59:59.000Z"),
+        ("0000-02-29T00:00:00.0000019Z", "0000-02-29T00:00:00.000001Z"),
+        ("-000400-02-29T00:00:00.25Z", "-0400-02-29T00:00:00.250Z"),
+    ],
+)
+def test_leap_seconds_and_distant_years_are_parsed(text: str, expected: str) -> None:
+    assert dates.to_iso8601(dates.from_iso8601(text)._0) == expected
