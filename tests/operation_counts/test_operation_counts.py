@@ -17,7 +17,7 @@ MESSAGES = {
     "local call": {"calls": 5, "statements": 0},
     "remote call, caller": {"calls": 107, "statements": 0},
     "remote call, server": {"calls": 97, "statements": 0},
-    "HTTP request": {"calls": 61, "statements": 0},
+    "HTTP request": {"calls": 74, "statements": 0},
 }
 SQLITE = {
     "entity call": {"calls": 352, "statements": 2, "commits": 1},

@@ -6,7 +6,6 @@ pay nothing while it is off.
 
 from collections.abc import Callable, Iterator
 from functools import partial
-from http import HTTPMethod
 from time import monotonic
 from typing import Any, Final
 
@@ -23,7 +22,7 @@ from meshrt.process.observe.runtime_metrics import (
 from meshrt.process.observe.timing import follow_timing
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.connection import Server
-from meshrt.web.http.request_parser import Request, RequestParser, Target
+from meshrt.web.http.request_parser import STANDARD_METHODS, Request, RequestParser, Target
 
 Find = Callable[[str, str], Target]
 
@@ -48,21 +47,21 @@ def _record_rejection(status: int) -> None:
 
 def _find_timed(find: Find, method: str, path: str) -> Target:
     target = find(method, path)
-    handler, route = target.handler, target.route
-    if method not in HTTPMethod.__members__:
+    if method not in STANDARD_METHODS:
         method = "_OTHER"
+    return target.with_handler(Suspending(partial(_handle_timed, method, target)))
 
-    @preemptible_in_callback
-    def handle_timed(me: Process, request: Request) -> Any:
-        started_at = monotonic()
-        request.on_status = lambda status: HTTP_DURATION.observe(
-            (method, route, str(status)), monotonic() - started_at
-        )
-        if handler.__class__ is Suspending:
-            return handler.generator(me, request)
-        return handler(request)
 
-    return target._replace(handler=Suspending(handle_timed))
+@preemptible_in_callback
+def _handle_timed(method: str, target: Target, me: Process, request: Request) -> Any:
+    handler, route = target.handler, target.route
+    started_at = monotonic()
+    request.on_status = lambda status: HTTP_DURATION.observe(
+        (method, route, str(status)), monotonic() - started_at
+    )
+    if handler.__class__ is Suspending:
+        return handler.generator(me, request)
+    return handler(request)
 
 
 @collector

@@ -3,7 +3,7 @@
 A request can be smuggled past a proxy that reads it differently, so the parser rejects everything
 that the standard does not allow.
 
-llhttp parses the header fields. A regular expression matches the request line, because llhttp
+llhttp parses the header fields. This module parses the request line itself, because llhttp
 accepts lines that RFC 9112 forbids (`RTSP/1.0`, two spaces, no version) and rejects every method
 that is not on its list.
 
@@ -13,8 +13,10 @@ first only validates the fields, and runs again with callbacks when the program 
 
 import re
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import lru_cache
-from typing import Any, Final, NamedTuple
+from http import HTTPMethod
+from typing import Any, Final
 lazy from collections.abc import Callable, Mapping
 
 from httptools import HttpParserError, HttpParserUpgrade, HttpRequestParser
@@ -44,8 +46,12 @@ CHUNKED: Final = -1
 ANY_REQUEST_LINE: Final = b"POST / HTTP/1.1"
 """The request line that llhttp receives instead of the client's."""
 
+STANDARD_METHODS: Final = frozenset(HTTPMethod.__members__)
+"""The methods of RFC 9110, and `PATCH`."""
+
 TOKEN: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
-_LINE: Final = re.compile(rf"({TOKEN.pattern}) ([^\x00-\x20\x7f]+) HTTP/([0-9])(?:\.([0-9]))?")
+_CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x1f\x7f]")
+_VERSION: Final = re.compile(r"HTTP/([0-9])(?:\.([0-9]))?")
 _ABSOLUTE: Final = re.compile(r"https?://([^/?#]+)((?:[/?][^#]*)?)", re.I | re.A)
 _HOST: Final = re.compile(r"(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9\-._~%!$&'()*+,;=]*)(?::[0-9]*)?")
 _LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
@@ -53,9 +59,10 @@ _LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
 # Only a whole line matches, so that its removal cannot join a lone CR and a lone LF.
 _COOKIE: Final = re.compile(rb"(?i)\r\ncookie:[ \t]*+([^\r\n]*+)(?=\r\n|\r?\Z)")
 
-# Finds the fields that the server itself needs, in a head that is in lower case.
+# Finds the fields that the server itself needs. The lookahead rejects most other lines faster than
+# the alternatives would.
 _CONTROL_FIELDS: Final = re.compile(
-    rb"\n((?:host|connection|content-length|transfer-encoding|expect):.*)"
+    rb"\n(?=[CEHTceht])(?i:host|connection|content-length|transfer-encoding|expect):.*+"
 )
 
 _END: Final = b"\r\n\r\n"
@@ -79,8 +86,9 @@ class BadRequest(Panic):
         self.status = status
 
 
-class Target(NamedTuple):
-    """The result of routing a request.
+@dataclass(slots=True)
+class Target:
+    """The result of routing a request. Requests share it, so it must not be modified.
 
     Attributes:
         handler: The handler, wrapped in the middleware.
@@ -97,12 +105,17 @@ class Target(NamedTuple):
     path: str = ""
     route: str = ""
 
+    def with_handler(self, handler: Any) -> Target:
+        """Return a copy with another handler."""
+        return Target(handler, self.parameters, self.upload, self.path, self.route)
+
 
 NOWHERE: Final = Target(None, {})
 """The target for a server that has no routes."""
 
 
-class Framing(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Framing:
     """The meaning of the fields that control the body and the connection. See `Head`."""
 
     length: int = 0
@@ -157,8 +170,14 @@ class Head:
         self.query = query
         self.field_lines = field_lines
         self._fields: Mapping[str, str] | None = None
-        self.handler, self.parameters, self.upload, _, self.route = target
-        self.length, self.old, self.closing, self.expects = framing
+        self.handler = target.handler
+        self.parameters = target.parameters
+        self.upload = target.upload
+        self.route = target.route
+        self.length = framing.length
+        self.old = framing.old
+        self.closing = framing.closing
+        self.expects = framing.expects
 
     @property
     def fields(self) -> Mapping[str, str]:
@@ -256,8 +275,6 @@ class RequestParser:
 
     def __init__(self, route: Callable[[str, str], Target]) -> None:
         self._route = route
-        # Clients vary their headers, but most of them request the same few URLs.
-        self._read_line = lru_cache(1000)(self._parse_line)
 
     def read(self, data: bytes) -> tuple[Head, int] | None:
         """Return the head at the start of `data` and its end offset, or None if it is incomplete.
@@ -272,13 +289,16 @@ class RequestParser:
         end += 4
         # One empty line may precede a request (RFC 9112, section 2.2).
         line_end = data.find(b"\r\n", 1)
-        method, path, query, old, host, target = self._read_line(data[:line_end])
+        method, path, query, old, host = _parse_line(data[:line_end])
+        route = self._route
+        target = route(method, path)
         lines = data[line_end:end]
-        if end > HEAD or lines.count(b"\n") > FIELDS + 2:
+        # `replace` searches with `memchr`, which takes half the time of `count`.
+        if end > HEAD or len(lines) - len(lines.replace(b"\n", b"")) > FIELDS + 2:
             lines = _join_cookies(lines)
             if lines.count(b"\n") > FIELDS + 2:
                 raise HttpError(431)
-        framing = _framing(old, *_CONTROL_FIELDS.findall(lines.lower()))
+        framing = _framing(old, b"".join(_CONTROL_FIELDS.findall(lines)))
         try:
             HttpRequestParser(None).feed_data(ANY_REQUEST_LINE + lines)
         except HttpParserUpgrade:
@@ -291,31 +311,39 @@ class RequestParser:
         if host:
             # The host of an absolute target replaces the field (RFC 9112, section 3.2.2).
             lines = b"\r\nHost: " + host.encode() + re.sub(rb"(?i)\r\nhost:[^\r]*", b"", lines)
-        return Head(method, path, query, lines, target, framing), end
+        return Head(method, target.path or path, query, lines, target, framing), end
 
-    def _parse_line(self, line: bytes) -> tuple[str, str, str, bool, str, Target]:
-        """Return the method, path, query, whether it is HTTP/1.0, any host, and the route."""
-        try:
-            match = _LINE.fullmatch(line.removeprefix(b"\r\n").decode())
-        except UnicodeDecodeError:
-            match = None
-        if match is None:
+
+def _parse_line(line: bytes) -> tuple[str, str, str, bool, str]:
+    """Return the method, path, query, whether it is HTTP/1.0, and any host. Raises `HttpError`."""
+    try:
+        method, target, version = line.removeprefix(b"\r\n").decode().split(" ")
+    except ValueError:
+        raise HttpError(400) from None
+    if method not in STANDARD_METHODS and TOKEN.fullmatch(method) is None:
+        raise HttpError(400)
+    if not target or (not target.isprintable() and _CONTROL_CHARACTER.search(target)):
+        raise HttpError(400)
+    old = version != "HTTP/1.1" and _minor_version(version) == "0"
+    host = ""
+    if target[0] != "/":
+        absolute = _ABSOLUTE.fullmatch(target)
+        if absolute is not None and _HOST.fullmatch(absolute[1]):
+            host, target = absolute[1], "/" + absolute[2].removeprefix("/")
+        elif target != "*" or method != "OPTIONS":
             raise HttpError(400)
-        method, target, major, minor = match.groups()
-        if major != "1":
-            raise HttpError(505)
-        if minor is None:
-            raise HttpError(400)
-        host = ""
-        if not target.startswith("/"):
-            absolute = _ABSOLUTE.fullmatch(target)
-            if absolute is not None and _HOST.fullmatch(absolute[1]):
-                host, target = absolute[1], "/" + absolute[2].removeprefix("/")
-            elif target != "*" or method != "OPTIONS":
-                raise HttpError(400)
-        path, _, query = target.partition("?")
-        route = self._route(method, path)
-        return method, route.path or path, query, minor == "0", host, route
+    path, _, query = target.partition("?")
+    return method, path, query, old, host
+
+
+def _minor_version(version: str) -> str:
+    """Return the last digit of `HTTP/1.x`. Raises `HttpError` for any other text."""
+    match = _VERSION.fullmatch(version)
+    if match is not None and match[1] != "1":
+        raise HttpError(505)
+    if match is None or match[2] is None:
+        raise HttpError(400)
+    return match[2]
 
 
 class PartialHead:
@@ -360,14 +388,14 @@ def _join_cookies(lines: bytes) -> bytes:
 
 
 @lru_cache(256)
-def _framing(old: bool, *lines: bytes) -> Framing:
+def _framing(old: bool, lines: bytes) -> Framing:
     """Interpret the lines that `_CONTROL_FIELDS` found. Raises `HttpError`.
 
     The result is cached because these few lines rarely differ between requests. llhttp rejects a
     request that has both a length and a transfer coding.
     """
     fields: dict[str, str] = {}
-    for line in lines:
+    for line in lines.lower().split(b"\n")[1:]:
         name, _, value = line.decode("latin-1").partition(":")
         value = value.strip(" \t\r")
         fields[name] = f"{fields[name]}, {value}" if name in fields else value

@@ -8,7 +8,8 @@ method and the same `Request.path` therefore have the same route.
 
 import re
 from collections.abc import Callable, Generator, Mapping
-from typing import Any, Final, NamedTuple
+from dataclasses import dataclass, replace
+from typing import Any, Final
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -75,14 +76,37 @@ def _snapshot_part(handler: Handler) -> object:
     return handler
 
 
-class _PatternRoute(NamedTuple):
-    """A route with parameters or a wildcard. `groups` has the number and name of each parameter."""
+@dataclass(frozen=True, slots=True)
+class _PatternRoute:
+    """A route with parameters or a wildcard. `regex` has a group for each of `names`."""
 
     method: str | None
-    regex: re.Pattern[str]
-    groups: list[tuple[int, str]]
+    regex: str
+    names: list[str]
     ignores_slash: bool
     target: Target
+
+
+class _Table:
+    """The routes that accept a method. The first one that matches a path takes precedence.
+
+    Attributes:
+        exact: The routes without parameters or a wildcard, by path.
+        regex: One alternative for each other route, which ends with an empty group.
+        patterns: For the number of that group, the route and the group of each parameter.
+    """
+
+    __slots__ = ("exact", "patterns", "regex")
+
+    def __init__(self, exact: list[tuple[str, Target]], patterns: list[_PatternRoute]) -> None:
+        self.exact = dict(reversed(exact))
+        self.regex = re.compile("|".join(f"{route.regex}()" for route in patterns) or "(?!)")
+        self.patterns: dict[int | None, tuple[_PatternRoute, list[tuple[int, str]]]] = {}
+        last = 0
+        for route in patterns:
+            groups = list(enumerate(route.names, last + 1))
+            last += len(groups) + 1
+            self.patterns[last] = route, groups
 
 
 class Routes:
@@ -94,7 +118,7 @@ class Routes:
     def __init__(self, router: Router, caught: type[Exception] = Exception) -> None:
         self._caught = caught
         self._middleware = router.middleware
-        self._exact: dict[str, list[tuple[str | None, Target]]] = {}
+        exact: list[tuple[str | None, str, Target]] = []
         parameterized: list[_PatternRoute] = []
         wildcards: list[_PatternRoute] = []
         for method, pattern, handler, upload in router.routes:
@@ -105,9 +129,20 @@ class Routes:
             elif any(segment.startswith(":") for segment in segments):
                 parameterized.append(_compile(method, segments, wrapped, is_wildcard=False))
             else:
-                self._exact.setdefault(canonical_path(pattern), []).append((method, wrapped))
-        self._patterns = parameterized + wildcards
-        self._methods = sorted({method for method, *_ in router.routes if method} | {"HEAD"})
+                exact.append((method, canonical_path(pattern), wrapped))
+
+        def table(method: str | None) -> _Table:
+            accepted = (None, "GET" if method == "HEAD" else method)
+            return _Table(
+                [(path, target) for name, path, target in exact if name in accepted],
+                [route for route in parameterized + wildcards if route.method in accepted],
+            )
+
+        methods = sorted({method for method, *_ in router.routes if method} | {"HEAD"})
+        self._tables = {method: table(method) for method in methods}
+        self._other_methods = table(None)
+        self._exact_paths = {path for _, path, _ in exact}
+        self._parameterized = _Table([], parameterized).regex
         self._missing = Target(self._wrap(self._unmatched_response), _NO_PARAMETERS)
 
     def find(self, method: str, path: str, is_canonical: bool = False) -> Target:
@@ -116,28 +151,23 @@ class Routes:
         The handler is wrapped in the middleware. It responds with 400 if the path is invalid.
         With `is_canonical`, the path is only matched, and the parameters stay encoded.
         """
-        if method == "HEAD":
-            method = "GET"
-        for route_method, target in self._exact.get(path, ()):
-            if route_method is None or route_method == method:
-                return target
+        table = self._tables.get(method, self._other_methods)
+        if path in table.exact:
+            return table.exact[path]
         if not (is_canonical or PLAIN_PATH.fullmatch(path)):
             return self._find_and_decode(method, path)
-        for route_method, regex, groups, ignores_slash, target in self._patterns:
-            if (route_method is None or route_method == method) and (
-                match := regex.fullmatch(path)
-            ):
-                if ignores_slash and path[-1] == "/":
-                    return self._find_without_slash(method, path)
-                parameters = {name: match[number] for number, name in groups}
-                # This takes less than half the time of the constructor.
-                fields = (target.handler, parameters, target.upload, path, target.route)
-                return tuple.__new__(Target, fields)
+        if match := table.regex.fullmatch(path):
+            route, groups = table.patterns[match.lastindex]
+            if route.ignores_slash and path[-1] == "/":
+                return self._find_without_slash(method, path)
+            target = route.target
+            parameters = {name: match[number] for number, name in groups}
+            return Target(target.handler, parameters, target.upload, path, target.route)
         # Middleware must see one path for all methods, such as the OPTIONS of a CORS preflight.
         if (
             path.endswith("/")
-            and path not in self._exact
-            and any(route.ignores_slash and route.regex.fullmatch(path) for route in self._patterns)
+            and path not in self._exact_paths
+            and self._parameterized.fullmatch(path)
         ):
             return self._find_without_slash(method, path)
         return self._missing
@@ -145,22 +175,23 @@ class Routes:
     def _find_and_decode(self, method: str, path: str) -> Target:
         canonical = canonical_path(path)
         target = self.find(method, canonical, is_canonical=True)
-        target = target._replace(path=target.path or canonical)
+        path = target.path or canonical
         try:
-            return target._replace(parameters=_decode_parameters(target))
+            handler, parameters = target.handler, _decode_parameters(path, target.parameters)
         except BadRequest as error:
             response = rejection(error)
-            return target._replace(handler=self._wrap(lambda _: response), parameters={})
+            handler, parameters = self._wrap(lambda _: response), {}
+        return Target(handler, parameters, target.upload, path, target.route)
 
     def _find_without_slash(self, method: str, path: str) -> Target:
         # The shorter path may have an exact route. Middleware that admits everyone to
         # `/users/login` must not admit `/users/login/` to the handler of `/users/:id`.
-        return self.find(method, path[:-1], is_canonical=True)._replace(path=path[:-1])
+        return replace(self.find(method, path[:-1], is_canonical=True), path=path[:-1])
 
     def _unmatched_response(self, request: Request) -> Response:
         """Return 405 if the path has routes for other methods (RFC 9110, 15.5.6), and else 404."""
         path = request.head.path
-        allowed = [name for name in self._methods if self.find(name, path).route]
+        allowed = [name for name in self._tables if self.find(name, path).route]
         return plain(405, (("Allow", ", ".join(allowed)),)) if allowed else plain(404)
 
     def _wrap(self, handler: Handler) -> Handler:
@@ -186,18 +217,18 @@ def _compile(
     )
     rest = "(?:/.*)?" if is_wildcard else "/?"
     # `/*` also matches the target of `OPTIONS *`.
-    regex = re.compile(start + rest if segments else ".*")
+    regex = start + rest if segments else ".*"
     names = [part[1:] for part in segments if part.startswith(":")]
-    return _PatternRoute(method, regex, list(enumerate(names, 1)), not is_wildcard, target)
+    return _PatternRoute(method, regex, names, not is_wildcard, target)
 
 
-def _decode_parameters(target: Target) -> dict[str, str]:
+def _decode_parameters(path: str, segments: Mapping[str, str]) -> dict[str, str]:
     """Return the text of each parameter. Raises `BadRequest` if one or the path is invalid."""
-    if has_dot_segment(target.path):
+    if has_dot_segment(path):
         raise BadRequest("the path has the segment . or ..")
     return {
         name: decode_segment(segment, f"the path parameter {name}")
-        for name, segment in target.parameters.items()
+        for name, segment in segments.items()
     }
 
 

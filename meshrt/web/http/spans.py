@@ -2,14 +2,13 @@
 
 from collections.abc import Callable, Generator
 from functools import partial
-from http import HTTPMethod
 from typing import Any
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.observe.tracing.spans import SERVER, Span, parse_headers, run_in, start_trace
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.forwarded import reports_https
-from meshrt.web.http.request_parser import HttpError
+from meshrt.web.http.request_parser import STANDARD_METHODS, HttpError
 from meshrt.web.http.response_writer import failure_response
 from meshrt.web.http.watch_requests import RepeatedRequest
 lazy from meshrt.process.core.process import Process
@@ -21,10 +20,10 @@ def traced_routes(find: Callable[[str, str], Target]) -> Callable[[str, str], Ta
 
     def find_traced(method: str, path: str) -> Target:
         target = find(method, path)
-        is_known = method in HTTPMethod.__members__
+        is_known = method in STANDARD_METHODS
         name = f"{method if is_known else 'HTTP'} {target.route}".strip()
         handler = partial(_trace, target, name, method if is_known else "_OTHER")
-        return target._replace(handler=Suspending(handler))
+        return target.with_handler(Suspending(handler))
 
     return find_traced
 

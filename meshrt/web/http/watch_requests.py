@@ -64,7 +64,7 @@ def probed_routes(find: Callable[[str, str], Target]) -> Callable[[str, str], Ta
         target = find(method, path)
         if method != "HEAD":
             return target
-        return target._replace(handler=Suspending(partial(_handle_head, target.handler)))
+        return target.with_handler(Suspending(partial(_handle_head, target.handler)))
 
     return find_probed
 

@@ -185,3 +185,30 @@ def test_head_is_not_held_back_beyond_the_limit() -> None:
     partial = PartialHead()
     buffer, _ = partial.add(b"v" * HEAD_WITH_COOKIES)
     assert partial.add(buffer + b"v")[1]
+
+
+@pytest.mark.parametrize(
+    ("line", "status"),
+    [
+        (b"GET  HTTP/1.1", 400),
+        (b"GET  / HTTP/1.1", 400),
+        (b" / HTTP/1.1", 400),
+        (b"G(T / HTTP/1.1", 400),
+        (b"GET /\ta HTTP/1.1", 400),
+        (b"GET /\x7f HTTP/1.1", 400),
+        (b"GET /\xff HTTP/1.1", 400),
+        (b"GET / HTTP/1", 400),
+        (b"GET / HTTP/1.10", 400),
+        (b"GET / RTSP/1.0", 400),
+        (b"GET / HTTP/2", 505),
+    ],
+)
+def test_invalid_request_line_is_rejected(line: bytes, status: int) -> None:
+    with pytest.raises(HttpError) as caught:
+        heads().read(line + b"\r\nHost: x\r\n\r\n")
+    assert caught.value.status == status
+
+
+def test_request_line_may_have_any_method_and_unprintable_text() -> None:
+    data = "PURGE /\u00a0 HTTP/1.2\r\nHost: x\r\n\r\n".encode()
+    assert read(iter([data])) == [("PURGE", "/\u00a0", {"host": "x"}, b"")]

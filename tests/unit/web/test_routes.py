@@ -15,8 +15,8 @@ def router(*routes: tuple[str | None, str]) -> Router:
 
 
 def dispatch(router: Router, method: str, path: str) -> tuple[str, dict[str, str]]:
-    handler, parameters, *_ = Routes(router).find(method, path)
-    return str(handler(Request(Head(method, path), None)).body), dict(parameters)
+    target = Routes(router).find(method, path)
+    return str(target.handler(Request(Head(method, path), None)).body), dict(target.parameters)
 
 
 MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
@@ -41,6 +41,10 @@ MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
         (router((None, "/a/*/b")), "GET", "/a/*/b", ("1", {})),
         (router(("GET", "/a"), (None, "/a")), "PUT", "/a", ("2", {})),
         (router((None, "/a"), ("GET", "/a")), "GET", "/a", ("1", {})),
+        (router((None, "/:x/:y/b"), (None, "/a/:z/c")), "GET", "/a/1/c", ("2", {"z": "1"})),
+        (router((None, "/:x"), (None, "/:y/:z")), "GET", "/1/2", ("2", {"y": "1", "z": "2"})),
+        (router(("GET", "/:x"), (None, "/:y")), "GET", "/1", ("1", {"x": "1"})),
+        (router(("GET", "/:x"), (None, "/:y")), "PURGE", "/1", ("2", {"y": "1"})),
         (router((None, "/a/%41")), "GET", "/a/A", ("1", {})),
     ],
 )
