@@ -1,5 +1,6 @@
 """The optimizer. `pipeline` lists all passes in order, including those that run during lowering.
 
+linking                 the protocol of the passes that cross module boundaries
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
 lazy_split              splits long strings lazily

@@ -7,16 +7,17 @@ stack use.
 """
 
 import ast
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import NamedTuple
 
 from meshc.effects import Effects
-from meshc.lower import lower
+from meshc.lower import assemble, lower, pooled_constants
 from meshc.lower.assertions import AssertionsFactory
-from meshc.lower.core import ModulePass, Optimization
+from meshc.lower.core import ModuleContext, ModulePass, Optimization, Statements
 from meshc.lower.pyast.global_names import Exports
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
+from meshc.optimize.linking import Linking, run_alone
 from meshc.optimize.ownership.rewrite import change_in_place, store_through_aliases
 from meshc.optimize.unboxing.rewrite import unbox
 from meshc.types.typed import TypedModule
@@ -27,7 +28,7 @@ class Pass(NamedTuple):
 
     name: Optimization
     summary: str
-    run: ModulePass | None = None
+    run: ModulePass | Callable[[ModuleContext, Statements], Linking[None]] | None = None
 
 
 PASSES = (
@@ -66,9 +67,22 @@ def generate(
     disabled: Collection[str] = (),
     *,
     measured: bool = False,
-    exports: Mapping[str, Exports] | None = None,
 ) -> ast.Module:
+    """Return the result of `generate_linked` for a module that is optimized on its own."""
+    return run_alone(generate_linked(typed, effects, disabled, measured=measured))
+
+
+def generate_linked(
+    typed: TypedModule,
+    effects: Effects,
+    disabled: Collection[str] = (),
+    *,
+    measured: bool = False,
+    exports: Mapping[str, Exports] | None = None,
+) -> Linking[ast.Module]:
     """Lower and optimize a module, and return a Python AST that is ready for `compile()`.
+
+    This is a coroutine of `meshc.optimize.linking`.
 
     Args:
         typed: The module.
@@ -82,25 +96,33 @@ def generate(
     """
     for name, assertions in CHECKED_BUILDS.items():
         if name in disabled:
-            return lower(typed, effects, measured=measured, exports=exports, assertions=assertions)
+            checked = lower(
+                typed, effects, measured=measured, exports=exports, assertions=assertions
+            )
+            return assemble(*checked)
     if effects.has_breakpoints:
         # A debugger would show the values that the passes have unboxed or updated in place.
         disabled = ALL_PASSES
     passes = [pass_ for pass_ in PASSES if pass_.name not in disabled]
     enabled = frozenset(pass_.name for pass_ in passes)
-    runs = [pass_.run for pass_ in passes if pass_.run is not None]
-    module = lower(typed, effects, enabled, runs, measured=measured, exports=exports)
-    if "inline-callbacks" in enabled and _nesting(module) > _MAX_BLOCKS:
-        disabled = {"inline-callbacks", *disabled}
-        return generate(typed, effects, disabled, measured=measured, exports=exports)
-    store_through_aliases(module.body)
-    return module
+    module, body = lower(typed, effects, enabled, measured=measured, exports=exports)
+    if "inline-callbacks" in enabled and _nesting(body) > _MAX_BLOCKS:
+        enabled -= {"inline-callbacks"}
+        module, body = lower(typed, effects, enabled, measured=measured, exports=exports)
+    for run in (pass_.run for pass_ in passes if pass_.run is not None):
+        constants = pooled_constants(module)
+        statements = [*constants, *body]
+        yield from run(module, statements) or ()
+        body = statements[len(constants) :]
+    result = assemble(module, body)
+    store_through_aliases(result.body)
+    return result
 
 
-def _nesting(module: ast.Module) -> int:
+def _nesting(body: Statements) -> int:
     """Return the greatest depth of nested loops and `try` blocks in one function."""
     deepest = 0
-    stack = [(statement, 0) for statement in module.body]
+    stack = [(statement, 0) for statement in body]
     while stack:
         node, depth = stack.pop()
         depth = 0 if isinstance(node, ast.FunctionDef) else depth

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from meshc.build import pipeline
+from meshc.optimize.linking import Linking
 from meshc.ranges.analysis import Ranges
 from tests.checked_build import lowering
 from tests.fuzz.__main__ import main as fuzz
@@ -97,17 +98,17 @@ def test_expectations_of_the_generator_are_enforced(case: Case, signature: str) 
 
 def plant(monkeypatch: pytest.MonkeyPatch, replacement: object, *, optimized_only: bool) -> None:
     """Replace the constant "hello", in optimized code or outside `Main`."""
-    generate = pipeline.generate
+    generate = pipeline.generate_linked
 
-    def miscompile(typed: Any, effects: Any, disabled: Any, **options: Any) -> ast.Module:
-        module = generate(typed, effects, disabled, **options)
+    def miscompile(typed: Any, effects: Any, disabled: Any, **options: Any) -> Linking[ast.Module]:
+        module = yield from generate(typed, effects, disabled, **options)
         if not disabled if optimized_only else typed.name != "Main":
             for node in ast.walk(module):
                 if isinstance(node, ast.Constant) and node.value == "hello":
                     node.value = replacement  # type: ignore[assignment]
         return module
 
-    monkeypatch.setattr(pipeline, "generate", miscompile)
+    monkeypatch.setattr(pipeline, "generate_linked", miscompile)
 
 
 @pytest.mark.slow
