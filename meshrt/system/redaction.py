@@ -21,6 +21,7 @@ Every program loads this module, so it imports `re` only when it meets a possibl
 
 import os
 lazy import re
+lazy from collections.abc import Sequence
 lazy from re import Match, Pattern
 lazy from typing import Any
 
@@ -35,7 +36,7 @@ MAX_LINE = 16_384
 # The number of characters after a limit that are searched for the rest of a URL.
 _MARGIN = 1024
 
-# Each match of `secret_patterns` contains one of these in lowercase.
+# Each match of `secret_patterns` contains one of these in lowercase, and so does each secret name.
 _CLUES = (
     *("pass", "secret", "auth", "key", "token", "cookie", "credential", "pwd"),
     *("eyj", "bearer", "%2f%2f", "\\u0026"),
@@ -88,8 +89,7 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
     for secret in _secrets_of_environment():
         if secret in text:
             text = text.replace(secret, _mask(secret, keep_length))
-    lowercase = text.lower()
-    if any(map(lowercase.__contains__, _CLUES)):
+    if _contains_any(text.lower(), _CLUES):
         # A URL could extend over the name of a later string, and a word over the rest of a URL.
         text = hide_url_credentials(
             _hide_matches(QUOTED, text, keep_length), keep_length=keep_length
@@ -102,8 +102,33 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
     return original if text == original else text
 
 
+def is_harmless(text: str) -> bool:
+    """Return True if no part of `text` can be a secret, a URL or the name of a secret field.
+
+    If `text` contains JSON, `redact_data` then leaves the document unchanged. One search of a whole
+    record costs less than the redaction of each of its strings.
+    """
+    # An escape could disguise any of the other signs.
+    if "\\" in text or "//" in text or ("?" in text and "/" in text):
+        return False
+    secrets = _secrets_of_environment()
+    return not (_contains_any(_folded(text), _CLUES) or _contains_any(text, secrets))
+
+
+def _contains_any(text: str, parts: Sequence[str]) -> bool:
+    # The loop takes half the time of `any`.
+    for part in parts:  # noqa: SIM110
+        if part in text:
+            return True
+    return False
+
+
+def _folded(name: str) -> str:
+    return name.lower().replace("_", "").replace("-", "")
+
+
 def _is_secret_name(name: str) -> bool:
-    return name.lower().replace("_", "").replace("-", "").endswith(_SECRET_ENDINGS)
+    return _folded(name).endswith(_SECRET_ENDINGS)
 
 
 def _secrets_of_environment() -> list[str]:

@@ -23,7 +23,7 @@ from meshrt.system.log.handler import (
     set_level,
 )
 from meshrt.system.muting import MUTED
-from meshrt.system.redaction import hide_passwords, redact, redact_data
+from meshrt.system.redaction import hide_passwords, is_harmless, redact, redact_data
 from meshrt.system.settings import LEVELS, is_json
 from meshrt.system.terminal import escape_controls, safe_line
 from meshrt.values.json.numerals import Numeral
@@ -48,6 +48,9 @@ PREFIX: Final = "[mesh-rt] "
 
 _PROGRAM_LOGGER: Final = "mesh.app"
 
+# The types of the usual fields, which need no conversion for other handlers.
+_PLAIN_TYPES: Final = frozenset({str, int})
+
 
 def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGGER) -> None:
     """Log `text`, if `logger` accepts `level`.
@@ -65,19 +68,19 @@ def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGG
     except JsonSyntaxError:
         tree = fields
     user_fields = tree if isinstance(tree, dict) else {"value": tree}
-    text = hide_passwords(text) if logger == _PROGRAM_LOGGER else redact(text)
-    user_fields = redact_data(user_fields)
+    is_program = logger == _PROGRAM_LOGGER
+    if not (is_program and is_harmless(f"{text} {fields}")):
+        text = hide_passwords(text) if is_program else redact(text)
+        user_fields = redact_data(user_fields)
     members = context() | without_reserved_names(user_fields)
     if is_json():
         line = json_line(level, logger, text, members)
     else:
         # The runtime's own lines about a run name it in their text.
-        names = TEXT_CONTEXT if logger == _PROGRAM_LOGGER else ()
-        run_fields = {name: members[name] for name in names if name in members}
-        line = text_line(level, text, user_fields | run_fields)
-    _emit(
-        level, logger, text if logger == _PROGRAM_LOGGER else escape_controls(text), members, line
-    )
+        if is_program:
+            user_fields |= {name: members[name] for name in TEXT_CONTEXT if name in members}
+        line = text_line(level, text, user_fields)
+    _emit(level, logger, text if is_program else escape_controls(text), members, line)
 
 
 def report(
@@ -145,7 +148,10 @@ def _emit(
 def _with_floats(value: Any) -> Any:
     """Convert a JSON document to the plain Python values that other handlers expect."""
     if isinstance(value, dict):
-        return {name: _with_floats(child) for name, child in value.items()}
+        return {
+            name: child if child.__class__ in _PLAIN_TYPES else _with_floats(child)
+            for name, child in value.items()
+        }
     if isinstance(value, list):
         return [_with_floats(child) for child in value]
     return float(value) if isinstance(value, Numeral) else value

@@ -3,6 +3,7 @@
 import re
 import time
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Any, Final
 
 from meshrt.system.terminal import escape_controls
@@ -61,9 +62,15 @@ def _now() -> str:
     # A reading of the running clock would change the time at which a test stops it.
     now = wall_clock.now() if wall_clock.is_stopped else int(time.time() * 1000)
     seconds, ms = divmod(now, 1000)
-    return f"{time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(seconds))}.{ms:03}Z"
+    return f"{_date_and_time(seconds)}.{ms:03}Z"
+
+
+@lru_cache(1)
+def _date_and_time(seconds: int) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(seconds))
 
 
 def _value(value: object) -> str:
     text = value if isinstance(value, str) else canonical(value)
-    return text if _PLAIN.fullmatch(text) and text.isprintable() else json_string(text)
+    is_plain = text.isalnum() or (_PLAIN.fullmatch(text) and text.isprintable())
+    return text if is_plain else json_string(text)

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from meshrt.system import log
+from meshrt.system import log, redaction
 from tests.support.log_lines import TIME
 
 
@@ -54,3 +54,31 @@ def test_report_shows_details_as_text_and_fields_as_json(
         log.report("error", "mesh.crash", "a", prefix="> ", details=stack, fields={"stack": stack})
     start = '{"time":"TIME","level":"error","message":"a","logger":"mesh.crash"'
     assert lines(capfd) == ["TIME [error] > a", "ftp://***@c", start + ',"stack":["ftp://***@c"]}']
+
+
+@pytest.mark.parametrize(
+    ("text", "fields"),
+    [
+        ("password=hunter2", "{}"),
+        ("ftp://ann:hunter2@host", "{}"),
+        ("/files?sig=hunter2", "{}"),
+        ("a", '{"Pass-word":"hunter2"}'),
+        ("a", '{"to_ken":"hunter2"}'),
+        ("a", '{"\\u0074oken":"hunter2"}'),
+        ("a", '{"a":["ftp://ann:hunter2@host"]}'),
+        ("a", '{"a":"hunter2_of-the-Shop"}'),
+    ],
+)
+def test_each_sign_of_a_secret_causes_redaction(
+    text: str, fields: str, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(redaction, "_secrets_of_environment", lambda: ["hunter2_of-the-Shop"])
+    log.write("info", text, fields)
+    (line,) = lines(capfd)
+    assert "***" in line
+    assert "hunter2" not in line
+
+
+@pytest.mark.parametrize("name", redaction._SECRET_ENDINGS)
+def test_no_secret_name_is_harmless(name: str) -> None:
+    assert not redaction.is_harmless(name)
