@@ -7,40 +7,30 @@ passes, and the Python version.
 
 An entry lists the compiler and runtime files that were loaded when it was written, with their sizes
 and modification times. It is valid only while these are unchanged. Checking all of the compiler's
-files instead would take a third of the start-up time. Entries are written atomically, and the
-oldest ones are evicted when there are too many or they are too large.
-
-An entry consists of a checksum and marshalled data. The checksum protects `marshal` from corrupt
-files. If the cache cannot be read or written, the compiler works without it.
+files instead would take a third of the start-up time. `meshc.cache_entries` has the file format.
 """
 
-import marshal
 import os
 import sys
-import time
-lazy from typing import Any
 
 from meshc.build.program import Program
 from meshc.cache_directory import cache_directory
+from meshc.cache_entries import (
+    DIGEST_BYTES,
+    MAX_ENTRIES,
+    blake2b,
+    evict,
+    read_entry,
+    source_files,
+    stable_stamps,
+    stamps_of,
+    write_entry,
+)
 from meshc.discovery import Inputs
-from meshrt.system.ownership import is_trusted_owner
-lazy from meshrt.system.atomic_files import write_atomically
+lazy from meshrt import std
 
-try:  # `_blake2` imports ten times faster than `hashlib`.
-    from _blake2 import blake2b
-except ImportError:
-    from hashlib import blake2b
-
-MAGIC = b"mesh-py 3\n"
-DIGEST_BYTES = 20
-MAX_ENTRIES = 256
-MAX_BYTES = 256 << 20
-"""The limit on the total size of the programs, and on that of the modules."""
-NO_CODE = "__pycache__", "templates"
 COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 """The directory of the `meshc` package."""
-
-_STARTED = time.time_ns()
 
 
 def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozenset()) -> str:
@@ -82,34 +72,9 @@ def loaded_files() -> list[str]:
         m for name, m in list(sys.modules.items()) if name.partition(".")[0] in ("meshc", "meshrt")
     ]
     paths = [path for module in modules if (path := getattr(module, "__file__", None))]
+    # The compiler knows the names in all files of the standard library, but imports only some.
+    paths += (path for path, _, _ in source_files(*std.__path__))
     return [*paths, os.path.join(COMPILER, "syntax", "grammar.peg")]
-
-
-def _stamps(paths: list[str]) -> list[tuple[int, int]]:
-    """Return the size and modification time of each file. Raises OSError."""
-    return [(status.st_size, status.st_mtime_ns) for status in map(os.stat, paths)]
-
-
-def sources_fingerprint(*folders: str) -> bytes:
-    """Return a fingerprint that changes whenever a source file below `folders` changes."""
-    lines = (f"{path}:{size}:{changed}" for path, size, changed in source_files(*folders))
-    return "\n".join(lines).encode("utf-8", "surrogateescape")
-
-
-def source_files(*folders: str) -> list[tuple[str, int, int]]:
-    """Return the path, size and modification time of each source file below `folders`, sorted."""
-    files: list[tuple[str, int, int]] = []
-    pending = [*folders]
-    while pending:
-        with os.scandir(pending.pop()) as entries:
-            for entry in entries:
-                name = entry.name
-                if name.endswith((".py", ".peg")):
-                    status = entry.stat()
-                    files.append((entry.path, status.st_size, status.st_mtime_ns))
-                elif "." not in name and name not in NO_CODE and entry.is_dir():
-                    pending.append(entry.path)
-    return sorted(files)
 
 
 def fetch(key: str) -> Program | None:
@@ -120,7 +85,7 @@ def fetch(key: str) -> Program | None:
         return None
     paths, stamps, *parts = entry
     try:
-        current = _stamps(paths)
+        current = stamps_of(paths)
     except OSError:
         return None
     # The layers of a container image keep only the whole seconds of a modification time.
@@ -142,73 +107,3 @@ def store(key: str, program: Program) -> None:
         entry = paths, stamps, program.codes, program.uses_processes, program.warnings
         write_entry(folder, key, entry)
         evict(folder, MAX_ENTRIES)
-
-
-def stable_stamps(paths: list[str]) -> list[tuple[int, int]] | None:
-    """Return the size and modification time of some of the compiler's files.
-
-    Returns None if one has changed during this run, because the loaded code may then be outdated.
-    """
-    try:
-        stamps = _stamps(paths)
-    except OSError:
-        return None
-    now = time.time_ns()
-    return None if any(_STARTED < changed <= now for _, changed in stamps) else stamps
-
-
-def read_entry(folder: str, key: str) -> tuple[Any, ...] | None:
-    """Return the values in an entry, or None if it is missing, corrupt or another user's."""
-    try:
-        with open(os.path.join(folder, key), "rb") as file:
-            if not is_trusted_owner(os.fstat(file.fileno())):
-                return None
-            data = file.read()
-    except OSError:
-        return None
-    start = len(MAGIC) + DIGEST_BYTES
-    content = data[start:]
-    if data[:start] != _header(key, content):
-        return None
-    entry: tuple[Any, ...] = marshal.loads(content)
-    return entry
-
-
-def write_entry(folder: str, key: str, entry: tuple[Any, ...]) -> None:
-    """Write an entry atomically. I/O errors are ignored."""
-    content = marshal.dumps(entry)
-    try:
-        write_atomically(os.path.join(folder, key), _header(key, content) + content)
-    except OSError:
-        return
-
-
-def _header(key: str, content: bytes) -> bytes:
-    digest = blake2b(key.encode(), digest_size=DIGEST_BYTES)
-    digest.update(content)
-    return MAGIC + digest.digest()
-
-
-def evict(folder: str, max_entries: int) -> None:
-    """Evict the oldest files, down to half of each limit, if a directory exceeds a limit."""
-    try:
-        with os.scandir(folder) as entries:
-            statuses = [(entry.stat(), entry.path) for entry in entries if entry.is_file()]
-    except OSError:
-        # Another process may be evicting files too.
-        return
-    count, size = len(statuses), sum(status.st_size for status, _ in statuses)
-    if count <= max_entries and size <= MAX_BYTES:
-        return
-    for status, path in sorted(statuses, key=lambda file: (file[0].st_mtime_ns, file[1])):
-        if count <= max_entries // 2 and size <= MAX_BYTES // 2:
-            return
-        _remove(path)
-        count, size = count - 1, size - status.st_size
-
-
-def _remove(path: str) -> None:
-    try:
-        os.unlink(path)
-    except OSError:
-        return

@@ -4,7 +4,7 @@ The name of an entry is a hash of one source file, the Python version, and the s
 time of every file of the compiler. The entry holds the module's summary and code, each with the
 trace that says when it is valid (`meshc.build.dependencies`). No entry refers to another one, so
 concurrent builds and eviction can cause only cache misses. The file format and the ownership checks
-are those of `meshc.build.cache`. No file of a project is ever deserialized.
+are those of `meshc.cache_entries`. No file of a project is ever deserialized.
 """
 
 import os
@@ -15,6 +15,7 @@ from hashlib import blake2b
 from typing import NamedTuple
 
 import meshrt
+from meshc import cache_entries
 from meshc.build import cache
 from meshc.cache_directory import cache_directory
 from meshc.discovery import InputFile
@@ -46,7 +47,7 @@ class ModuleStore:
     def __init__(self) -> None:
         self._entries: dict[str, Entry] = {}
         self._folder = _folder()
-        files = cache.source_files(cache.COMPILER, os.path.dirname(meshrt.__file__))
+        files = cache_entries.source_files(cache.COMPILER, os.path.dirname(meshrt.__file__))
         self._compiler = blake2b(ascii((sys.version, sys.flags.optimize, files)).encode()).digest()
         self._paths = [path for path, _, _ in files]
         # A bit for each of `_paths` that was loaded when one of the fetched entries was written.
@@ -54,7 +55,7 @@ class ModuleStore:
 
     def key(self, file: InputFile, *context: object) -> str:
         """Return the name of a file's entry. `context` holds the other arguments of the parser."""
-        digest = blake2b(self._compiler, digest_size=cache.DIGEST_BYTES)
+        digest = blake2b(self._compiler, digest_size=cache_entries.DIGEST_BYTES)
         digest.update(ascii((file.relative, file.display_path, context)).encode())
         digest.update(file.data)
         return digest.hexdigest()
@@ -62,7 +63,7 @@ class ModuleStore:
     def fetch(self, key: str) -> Entry | None:
         """Return an entry, or None if it is missing or invalid."""
         if key not in self._entries and self._folder is not None:
-            stored = cache.read_entry(self._folder, key)
+            stored = cache_entries.read_entry(self._folder, key)
             if stored is not None:
                 loaded, *parts = stored
                 self._loaded |= loaded
@@ -76,11 +77,11 @@ class ModuleStore:
         """Add or replace entries. I/O errors are ignored."""
         self._entries.update(entries)
         files = cache.loaded_files()
-        if entries and self._folder is not None and cache.stable_stamps(files) is not None:
+        if entries and self._folder is not None and cache_entries.stable_stamps(files) is not None:
             loaded = self._loaded | self._bits(files)
             for key, entry in entries.items():
-                cache.write_entry(self._folder, key, (loaded, *entry))
-            cache.evict(self._folder, MAX_ENTRIES)
+                cache_entries.write_entry(self._folder, key, (loaded, *entry))
+            cache_entries.evict(self._folder, MAX_ENTRIES)
 
     def compiler_files(self) -> list[str]:
         """Return the files of the compiler that have produced the entries fetched from disk."""

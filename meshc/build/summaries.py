@@ -21,13 +21,14 @@ from typing import Any, NoReturn
 
 from meshc.build.dependencies import Facts, Omitted, Recorder
 from meshc.build.fingerprints import Uncacheable, built_in_objects, built_in_positions
+from meshc.library_table import LIBRARY
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, recursion_limit
 from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.term import GENERIC, TVar, prune
 from meshc.types.typed import TypedModule
-from meshrt.library.functions import LIBRARY, LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 # The packages whose classes a summary may contain.
 _PACKAGES = tuple(

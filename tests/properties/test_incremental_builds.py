@@ -7,10 +7,10 @@ from random import Random
 
 import pytest
 
-from meshc.build.cache import source_files
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.cache_entries import source_files
 from meshc.discovery import discover
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.properties.project_edits import CYCLE_TEMPLATES, TEMPLATES, EditedProject
@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[2]
 def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     # Each build would otherwise read the modification times of all files of the compiler.
-    monkeypatch.setattr("meshc.build.cache.source_files", cache(source_files))
+    monkeypatch.setattr("meshc.cache_entries.source_files", cache(source_files))
 
 
 @pytest.mark.slow

@@ -49,12 +49,13 @@ end
 """
 
 
-def loaded_by_warm_run(program: str, directory: Path, command: str = "run") -> set[str]:
+def loaded_by_warm_run(
+    program: str, directory: Path, command: str = "run", *, is_edited: bool = False
+) -> set[str]:
     """Run a command on a program twice, and return the modules that the second subprocess imports.
 
     Python starts with -S to exclude the modules that `site` imports for other packages.
     """
-    (directory / "p.mpl").write_text(program)
     script = (
         "import atexit, sys\n"
         f"sys.path[:0] = {[p for p in sys.path if p]!r}\n"
@@ -63,7 +64,8 @@ def loaded_by_warm_run(program: str, directory: Path, command: str = "run") -> s
         "from meshc.cli import main\n"
         f"sys.exit(main([{command!r}, 'p.mpl']))\n"
     )
-    for _ in range(2):
+    for number in range(2):
+        (directory / "p.mpl").write_text(program + f"# {number}\n" * is_edited)
         done = subprocess.run(
             [sys.executable, "-S", "-c", script],
             cwd=directory,
@@ -90,6 +92,24 @@ def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> N
         == set()
     )
     assert "meshrt.values.collections.custom_keys" not in loaded
+
+
+@pytest.mark.slow
+def test_run_after_an_edit_imports_only_the_library_files_that_it_uses(tmp_path: Path) -> None:
+    loaded = loaded_by_warm_run(PLAIN, tmp_path, is_edited=True)
+    assert {"meshc.lower.module", "meshrt.std.list"} <= loaded
+    assert len([name for name in loaded if name.startswith("meshrt.std.")]) <= 6
+    assert not any(name.startswith(("meshrt.sql", "meshrt.process")) for name in loaded)
+
+
+@pytest.mark.slow
+def test_local_repl_imports_neither_the_transport_nor_the_tools_of_the_editor() -> None:
+    code = "import sys, meshc.cli.commands.repl; print(*sys.modules)"
+    done = subprocess.run(
+        [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
+    )
+    unwanted = "cryptography", "meshrt.cluster.node", "meshc.tools.ide"
+    assert [name for name in done.stdout.split() if name.startswith(unwanted)] == []
 
 
 @pytest.mark.slow

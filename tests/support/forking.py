@@ -269,7 +269,9 @@ def _preload() -> None:
     from meshc.discovery import discover
     from meshc.source import Source
     from meshc.syntax import parse
+    from meshrt import std
 
+    std.load()
     compile_program(discover(str(ROOT / "samples" / "arguments.mpl")))
     parse(Source("broken.mpl", "let = 1"))
     # A frozen cycle is never freed, so it keeps the modules alive.

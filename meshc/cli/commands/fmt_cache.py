@@ -7,8 +7,9 @@ style and the formatter's own source code, so a stale entry never matches.
 import os
 from contextlib import suppress
 
-from meshc.build.cache import COMPILER, sources_fingerprint
+from meshc.build.cache import COMPILER
 from meshc.cache_directory import cache_directory
+from meshc.cache_entries import sources_fingerprint
 from meshrt.system.atomic_files import write_atomically
 
 try:  # As in the build cache: hashlib takes ten times as long to import.

@@ -7,43 +7,42 @@ import sys
 import termios
 from collections.abc import Generator
 from contextlib import suppress
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 import trio
 
 from meshc import __version__
 from meshc.build.pipeline import package_code
-from meshc.cli.commands.doc import doc
-from meshc.cli.commands.repl_remote import RemoteEvaluator
-from meshc.cli.node_client import cookie_source
 from meshc.discovery import InputFile, ProjectError, discover, project_root
 from meshc.modules.project import package_name, python_setup, written_entry
 from meshc.reporting.reporter import Reporter
 from meshc.tools.repl.commands import command
-from meshc.tools.repl.completion import complete
 from meshc.tools.repl.input import Complete, Lines
 from meshc.tools.repl.input.history import History, history_path
 from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
-from meshrt.cluster.admin.admin_client import AdminRequestError
 from meshrt.cluster.repl.evaluation import Evaluator, Job, Outcome
-from meshrt.cluster.repl.process_queries import run_command
-from meshrt.cluster.repl.tracing import Tracer
-from meshrt.cluster.wire.cookies import NoCookie
 from meshrt.process.api import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
 from meshrt.python.imports.project_package import offer
-from meshrt.std import load as load_library
 from meshrt.system.crash_mode import show_values_by_default
 from meshrt.system.line_reader import STANDARD_INPUT
 from meshrt.system.loading.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
 from meshrt.system.settings import CONNECT
 from meshrt.system.stdio import OUTPUT, write_out
+lazy from meshc.cli.commands.doc import doc
+lazy from meshc.cli.commands.repl_remote import RemoteEvaluator
+lazy from meshc.cli.node_client import cookie_source
+lazy from meshc.tools.repl.completion import complete
 lazy from meshc.tools.repl.input.interactive import InteractiveInput
+lazy from meshrt.cluster.admin.admin_client import AdminRequestError
+lazy from meshrt.cluster.repl.process_queries import run_command
+lazy from meshrt.cluster.repl.tracing import Tracer
+lazy from meshrt.cluster.wire.cookies import NoCookie
 
 
 class LocalEvaluator:
@@ -51,7 +50,10 @@ class LocalEvaluator:
 
     def __init__(self) -> None:
         self.evaluator = Evaluator()
-        self._tracer = Tracer(_print_trace)
+
+    @cached_property
+    def _tracer(self) -> Tracer:
+        return Tracer(_print_trace)
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input and return its outcome."""
@@ -90,7 +92,6 @@ def _print_trace(text: str) -> None:
 
 def repl(options: argparse.Namespace) -> int:
     """Run a REPL session and exit with its status. Return 1 if it cannot be set up."""
-    load_library()
     reporter = Reporter(no_color=options.no_color)
     path = options.path
     is_file = path is not None and os.path.isfile(path)

@@ -3,6 +3,7 @@
 import argparse
 
 from meshc.cli.parser import Parser, add_cookie
+from meshc.cli.preloading import preload
 lazy from meshc.cli.commands.repl import repl
 
 HELP = "start an interactive session"
@@ -30,4 +31,5 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
+    preload("meshc.cli.commands.repl")
     return repl(options)

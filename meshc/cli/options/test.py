@@ -5,6 +5,7 @@ from importlib.util import find_spec
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
+from meshc.cli.preloading import preload
 from meshc.reporting.reporter import Reporter
 from meshc.sim_options import add_sim_options, sim_options
 lazy from meshc.cli.commands.test import run_tests
@@ -93,6 +94,7 @@ def execute(options: argparse.Namespace) -> int:
         sim = sim_options(options, options.shuffle, options.jobs)
     except ValueError as conflict:
         raise UsageError(str(conflict)) from None
+    preload("meshc.cli.commands.test")
     return run_tests(
         options.path,
         Options(

@@ -6,6 +6,7 @@ of that type that it received (Wadler, "Theorems for free!", 1989).
 
 from collections.abc import Hashable, Sequence
 
+from meshc.library_table import LIBRARY
 from meshc.lower.core import ModuleContext
 from meshc.lower.pyast.option_result import ERR, OK, SOME
 from meshc.optimize.unboxing.shapes import (
@@ -21,7 +22,7 @@ from meshc.optimize.unboxing.shapes import (
     table,
     unify,
 )
-from meshc.types.constraints.stdlib_signatures import library, library_signature
+from meshc.types.constraints.stdlib_signatures import library_signature
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
 from meshrt.library.functions import LibraryFunction
 
@@ -80,9 +81,10 @@ def argument(at: int) -> Hashable:
 def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
     """Return the summarized functions that a module imports, keyed by their global names."""
     imports = module.names.imports
-    functions = (
-        library()[name] for name in (*_FOLLOWED, "List.get", "List.head", "List.last", "Queue.new")
-    )
+    # Looking up a function imports its file.
+    files = {file for file, _ in imports}
+    names = (*_FOLLOWED, "List.get", "List.head", "List.last", "Queue.new")
+    functions = (LIBRARY[name] for name in names if LIBRARY.python_modules[name] in files)
     return {
         imports[key]: function
         for function in functions

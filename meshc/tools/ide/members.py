@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from meshc.library_table import LIBRARY
 from meshc.modules.exports import library_modules
 from meshc.tools.ide.symbol_info import header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
@@ -15,7 +16,6 @@ from meshc.types.environment.traits import head_of
 from meshc.types.resolution.methods_by_receiver import takes
 from meshc.types.terms.print import show
 from meshc.types.terms.term import Scheme, TCon, TVar, Type, monotype
-from meshrt.library.functions import LIBRARY
 
 
 class Member(NamedTuple):

@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from meshc.library_table import LIBRARY
 from meshc.syntax import tree
 from meshc.tools.ide.decorators import (
     decorator_of,
@@ -18,7 +19,7 @@ from meshc.types.expressions.request_options import keyed_options
 from meshc.types.terms.print import show, show_header, show_scheme
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, monotype
 from meshc.types.typed import DurableFunction, TypedModule
-from meshrt.library.functions import LIBRARY, LibraryFunction, split_signature
+from meshrt.library.functions import LibraryFunction, split_signature
 
 
 class Description(NamedTuple):

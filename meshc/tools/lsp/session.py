@@ -23,12 +23,12 @@ from meshc.tools.lsp.protocol import (
     watching,
 )
 from meshc.tools.lsp.transport import Message, Transport
-lazy from meshc.modules.exports import library_modules
 lazy from meshc.tools.lsp import dispatch
 lazy from meshc.tools.lsp.dispatch import dispatch_request
 lazy from meshc.tools.lsp.features.diagnostics import lsp_diagnostics
 lazy from meshc.tools.lsp.positions import Positions
 lazy from meshc.tools.lsp.projects import Document, Projects, path_of
+lazy from meshrt.std import load as load_library
 
 _EDITS_BETWEEN_COLLECTIONS = 100
 _LOG = 4
@@ -160,7 +160,7 @@ class _Session:
         so they are excluded from garbage collection.
         """
         assert dispatch
-        library_modules()
+        load_library()
         projects = Projects(self.encoding)
         gc.collect()
         gc.freeze()

@@ -13,13 +13,13 @@ import trio
 from meshc.build.pipeline import CompilationFailed
 from meshc.discovery import ProjectError, read_file
 from meshc.source import Source, SourceError, decode_source
-from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
 from meshc.tools.repl.shell import Quit, Shell
 from meshrt.system import settings
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import CLEAR_SCREEN, escape_lines
+lazy from meshc.tools.repl.documentation import documentation
 
 HELP = """\
 Mesh REPL: type an expression to see its value, or a definition to use it later.

@@ -3,6 +3,7 @@
 import re
 
 from meshc.discovery import module_name
+from meshc.library_table import LIBRARY
 from meshc.modules.exports import exports_of, library_modules
 from meshc.source import Source
 from meshc.syntax import parse
@@ -10,7 +11,6 @@ from meshc.syntax.token_kinds import KEYWORDS
 from meshc.tools.ide.members import library_members, library_methods
 from meshc.tools.repl.commands import NAMES
 from meshc.tools.repl.session import Session
-from meshrt.library.functions import LIBRARY
 from meshrt.system.decoding import decode_lines
 
 _WORD = re.compile(r"(?:(\w+)\.)?(\w*)$")

@@ -5,11 +5,12 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 from meshc.diagnostics.suggest import did_you_mean
+from meshc.library_table import LIBRARY
 from meshc.records import dataclass
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation
-from meshc.types.constraints.stdlib_signatures import library, library_module
+from meshc.types.constraints.stdlib_signatures import library_module
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -141,7 +142,7 @@ def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:
 
 def _library_method(owner: str, name: str) -> list[str]:
     """Return help if `name` is a standard library method of `owner` that is used as a field."""
-    function = library().get(f"{owner}.{name}")
+    function = LIBRARY.get(f"{owner}.{name}")
     if function is None or not function.signature.startswith(f"({owner}"):
         return []
     return [f"`{name}` is a method: call it, `.{name}(…)` or `{owner}.{name}(…)`"]

@@ -8,6 +8,7 @@ from types import ModuleType
 
 import pytest
 
+from meshc import cache_entries
 from meshc.build import cache
 from meshc.build.program import Program
 from meshc.cache_directory import cache_directory
@@ -72,7 +73,7 @@ def test_entry_survives_an_image_layer_that_truncates_times(compiler_file: Path)
 def test_nothing_is_cached_if_the_compiler_changed_while_running(
     compiler_file: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "_STARTED", time.time_ns() - 2 * 10**9)
+    monkeypatch.setattr(cache_entries, "_STARTED", time.time_ns() - 2 * 10**9)
     os.utime(compiler_file, (time.time() - 1,) * 2)
     cache.store("k", program())
     assert cache.fetch("k") is None

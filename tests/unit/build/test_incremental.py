@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from meshc import cache_entries
 from meshc.build import cache, incremental, module_store, pipeline
 from meshc.build.dependencies import Facts, Recorder
 from meshc.build.fingerprints import Uncacheable
@@ -422,10 +423,10 @@ def test_build_succeeds_if_no_entry_can_be_written(
 
 def test_entries_of_another_compiler_are_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
     built(SOURCES)
-    (path, size, changed), *others = cache.source_files(cache.COMPILER)
+    (path, size, changed), *others = cache_entries.source_files(cache.COMPILER)
     for delta in (0, 1):
         files = [(path, size, changed + delta), *others]
-        monkeypatch.setattr(cache, "source_files", lambda *_, files=files: files)
+        monkeypatch.setattr(cache_entries, "source_files", lambda *_, files=files: files)
         assert work(built(SOURCES)) == (ALL, ALL)
 
 
@@ -435,7 +436,7 @@ def test_program_depends_on_the_compiler_files_of_its_cached_modules(
     built(SOURCES)
     monkeypatch.setattr(cache, "loaded_files", list)
     cache.store("key", incremental.compile_program(inputs_of(SOURCES))[0])
-    entry = cache.read_entry(str(cache_directory()), "key")
+    entry = cache_entries.read_entry(str(cache_directory()), "key")
     assert entry is not None
     assert os.path.join(cache.COMPILER, "lower", "module.py") in entry[0]
 
@@ -447,12 +448,12 @@ def test_store_is_bounded_in_entries_and_bytes(
     built(SOURCES)
     assert len(list(folder.iterdir())) == 1
     monkeypatch.setattr(module_store, "MAX_ENTRIES", 100)
-    monkeypatch.setattr(cache, "MAX_BYTES", 10)
+    monkeypatch.setattr(cache_entries, "MAX_BYTES", 10)
     built(SOURCES)
     assert not list(folder.iterdir())
 
 
-@pytest.mark.parametrize("value", [os.system, Path, ModuleStore, cache.evict])
+@pytest.mark.parametrize("value", [os.system, Path, ModuleStore, cache_entries.evict])
 def test_summary_can_create_only_data_classes_of_the_compiler(value: object) -> None:
     with pytest.raises(Uncacheable, match="cannot contain"):
         Reader(pickle.dumps(value), Links(Facts())).load()

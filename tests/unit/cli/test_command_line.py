@@ -221,7 +221,8 @@ def test_run_passes_arguments_and_shows_warnings_every_time(tmp_path: Path) -> N
         shown.add(done.stderr)
     assert len(shown) == 1
     assert "[W0001] Warning" in shown.pop()
-    assert len(list((tmp_path / "cache" / "mesh-py").iterdir())) == 1
+    entries = [path.name.rpartition("-")[0] for path in (tmp_path / "cache" / "mesh-py").iterdir()]
+    assert sorted(entries) in ([""], ["", "grammar", "library"])
 
 
 @pytest.mark.slow

@@ -14,10 +14,10 @@ from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import InputFile, Inputs
+from meshc.library_table import LIBRARY
 from meshc.source import Source
 from meshc.tools.ide.workspace import Workspace
 from meshc.tools.repl.session import Session
-from meshc.types.constraints.stdlib_signatures import library
 from meshrt.library.determinism import CLASSIFIED, Determinism, determinism_of
 
 # A program gets only those of these definitions that it mentions, which keeps the tests fast.
@@ -390,11 +390,11 @@ def test_repl_follows_earlier_inputs() -> None:
 
 
 def test_classification_names_only_existing_functions() -> None:
-    assert CLASSIFIED.keys() <= {name.partition("/")[0] for name in library()}
+    assert CLASSIFIED.keys() <= {name.partition("/")[0] for name in LIBRARY}
 
 
 def test_no_deterministic_function_needs_a_process() -> None:
-    names = [name for name, function in library().items() if function.process or function.suspends]
+    names = [name for name, function in LIBRARY.items() if function.process or function.suspends]
     deterministic = [name for name in names if determinism_of(name) is Determinism.DETERMINISTIC]
     assert deterministic == ["Workflow.handle"]
 

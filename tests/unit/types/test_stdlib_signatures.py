@@ -2,10 +2,10 @@
 
 import pytest
 
+from meshc.library_table import LIBRARY
 from meshc.types.constraints.stdlib_signatures import (
     SignatureError,
     flat_alias,
-    library,
     library_function,
     library_module,
     parse_signature,
@@ -43,7 +43,7 @@ def test_invalid_signature_is_rejected(text: str) -> None:
 
 
 def test_stdlib_signatures_use_only_known_types_and_traits() -> None:
-    for name in library():
+    for name in LIBRARY:
         plain, _, arity = name.partition("/")
         info = library_function(plain, int(arity) if arity else None)
         assert info is not None

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from meshc.library_table import LIBRARY
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import library_modules
 from meshc.syntax import tree
@@ -28,7 +29,6 @@ from meshc.types.durable.options import OPTIONS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshc.types.foreign.declarations import FUNCTION_OPTIONS
 from meshc.types.terms.print import show
-from meshrt.library.functions import LIBRARY
 from meshrt.library.types import LIBRARY_TYPES
 
 _STRINGS = kind_set("STR STEXT REGEX")

@@ -5,12 +5,12 @@ from pathlib import Path
 from typing import Any
 
 from meshc.cache_directory import cache_directory
+from meshc.library_table import LIBRARY
 from meshc.tools.ide.name_table import DEFINITION
 from meshc.tools.ide.symbol_info import library_functions, type_of_node
 from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.projects import Project, Projects, View
-from meshrt.library.functions import LIBRARY
 
 _KINDS = {
     "module": 2,
