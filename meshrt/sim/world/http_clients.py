@@ -198,7 +198,7 @@ def _connect_pools_in_memory(pool: Any) -> None:
         with _raising(httpcore2.ConnectError):
             return _PoolStream(await _Stream.connect(host, port), httpcore2)
 
-    patches.replace(httpcore2.TrioBackend, "connect_tcp", connect_tcp)
+    patches.replace(pool.Backend, "connect_tcp", connect_tcp)
     patches.replace(pool, "shared_tls_context", lambda: ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
     # All machines share these packages, which would log to the machine that imported them first.
     for package in ("httpx2", "httpcore2"):

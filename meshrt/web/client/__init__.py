@@ -7,6 +7,7 @@
     trailing_bytes   closing of connections that have extra bytes after a response
     trust            the certificate authorities that clients trust
     proxies          the choice of a proxy from the environment
+    network          the sockets below the pools
     pool             connection pools
     content_codings  decompression of response bodies
     charsets         decoding of response bodies to text
@@ -16,7 +17,8 @@
     instrument       the events of requests
     spans            the tracing of requests
 
-Requests go through `httpx2`, the maintained line of httpx, on Trio. The pool of httpx itself
-leaks a slot when a request is cancelled while others wait for a connection, so it hangs after a
-few timeouts or killed processes.
+Requests go through `httpcore2`, the transport of `httpx2`, which provides the types for URLs and
+messages. These are the maintained line of httpx. The pool of httpx itself leaks a slot when a
+request is cancelled while others wait for a connection, so it hangs after a few timeouts or killed
+processes.
 """

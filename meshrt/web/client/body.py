@@ -32,7 +32,7 @@ class BodyReader:
     async def read(self, limit: int = -1) -> bytes:
         """Return the next bytes, at most `limit` unless that is negative, or `b""` at the end.
 
-        Raises RequestError, httpx2.HTTPError and httpx2.StreamError."""
+        Raises RequestError and the exceptions in `pool.TRANSPORT_ERRORS`."""
         while not (data := self._output.read(limit)):
             if monotonic() > self._next_checkpoint:
                 await trio.lowlevel.checkpoint()

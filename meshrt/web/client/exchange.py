@@ -17,7 +17,7 @@ from meshrt.web.client.body import BodyReader
 from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import RequestError
 from meshrt.web.client.instrument import OBSERVERS
-from meshrt.web.client.pool import Pool
+from meshrt.web.client.pool import TRANSPORT_ERRORS, Pool
 from meshrt.web.client.requests import Request
 from meshrt.web.headers import combine
 
@@ -75,15 +75,7 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
         return _failure(errors.timed_out(ms))
-    except (
-        httpx2.HTTPError,
-        httpx2.InvalidURL,
-        httpx2.StreamError,
-        RequestError,
-        OSError,
-        ValueError,
-        ImportError,
-    ) as error:
+    except (*TRANSPORT_ERRORS, httpx2.InvalidURL, RequestError, ValueError, ImportError) as error:
         drop_tracebacks(error)
         return _failure(errors.CLOSED if pool.is_closed else errors.text_of(error))
 

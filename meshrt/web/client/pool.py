@@ -1,14 +1,15 @@
 """Connection pools and TLS."""
 
+import logging
 import re
 import ssl
 from base64 import b64encode
 from functools import cache, partial
-from http.cookiejar import CookieJar
-from typing import Any, Final
+from typing import Final
 from urllib.parse import unquote_to_bytes
 from urllib.request import getproxies
 
+import httpcore2
 import httpx2
 
 from meshrt.process.core.scheduler import scheduler
@@ -17,8 +18,9 @@ from meshrt.web.client import h11_limits
 from meshrt.web.client.content_codings import ACCEPT_ENCODING
 from meshrt.web.client.errors import CLOSED, INVALID_PROXY, RequestError, invalid_url
 from meshrt.web.client.instrument import INSTRUMENTS, Send
+from meshrt.web.client.network import Backend
 from meshrt.web.client.proxies import proxy_for
-from meshrt.web.client.redirects import redirect
+from meshrt.web.client.redirects import redirect, redirect_location
 from meshrt.web.client.requests import NUMBERS, Request
 from meshrt.web.client.trailing_bytes import CheckedBody
 from meshrt.web.client.trust import client_context
@@ -36,6 +38,18 @@ of most servers.
 # The maximum number of idle connections in a pool that the program creates.
 _MAX_IDLE: Final = 100
 
+TRANSPORT_ERRORS: Final = (
+    httpcore2.NetworkError,
+    httpcore2.ProtocolError,
+    httpcore2.ProxyError,
+    httpx2.StreamError,
+    OSError,
+)
+"""The exceptions of a connection that fails while it sends a request or reads a body."""
+
+# The client of `httpx2` logs its requests here, so the same setting shows those of `Http`.
+_LOGGER: Final = logging.getLogger("httpx2")
+
 _CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
 
 _NAME: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
@@ -47,12 +61,12 @@ _LAST_PORT: Final = 65535
 # These headers are derived from the body. Values that the program sets are ignored.
 _FRAMING_FIELDS: Final = frozenset({"content-length", "transfer-encoding"})
 
-
-class _NoCookies(CookieJar):
-    """A jar that stays empty: requests share no cookies, and `Set-Cookie` is never parsed."""
-
-    def extract_cookies(self, response: object, request: object) -> None:
-        """Ignore the cookies of a response."""
+_DEFAULT_FIELDS: Final = (
+    (b"Accept", b"*/*"),
+    (b"Connection", b"keep-alive"),
+    (b"User-Agent", b"Mesh"),
+    (b"Accept-Encoding", ACCEPT_ENCODING.encode()),
+)
 
 
 class Pool:
@@ -63,76 +77,84 @@ class Pool:
 
     def __init__(self, max_idle: int) -> None:
         h11_limits.install()
-        self._limits = httpx2.Limits(
-            max_connections=None, max_keepalive_connections=max_idle, keepalive_expiry=KEEP_ALIVE
-        )
+        self._max_idle = max_idle
         self._proxies = getproxies()
-        self._clients: dict[tuple[str, str | None], httpx2.AsyncClient] = {}
+        self._routes: dict[tuple[str, str | None], httpcore2.AsyncConnectionPool] = {}
         self.is_closed = False
 
     async def open(self, request: Request) -> httpx2.Response:
         """Send a request and return the response with its body unread. The caller closes it.
 
-        Redirects are followed unless the request disables that. Raises RequestError and
-        httpx2.HTTPError."""
+        Redirects are followed unless the request disables that. Raises RequestError and the
+        exceptions in `TRANSPORT_ERRORS`."""
         send: Send = self._send
         for instrument in INSTRUMENTS:
             send = partial(instrument.request_started, send)
         return await send(request)
 
     async def _send(self, request: Request) -> httpx2.Response:
-        url = _parse_url(request.url)
-        message = _message(self._client(url), url, request)
+        message = _message(_parse_url(request.url), request)
         for _ in range(MAX_REDIRECTS + 1):
             if self.is_closed:
                 raise RequestError(CLOSED)
             _move_credentials(message)
-            response = await self._client(message.url).send(message, stream=True)
-            assert isinstance(response.stream, httpx2.AsyncByteStream)
-            try:
-                response.stream = CheckedBody(response.stream)
-            except RequestError:
-                await response.aclose()
-                raise
-            if response.next_request is None or not request.follows_redirects:
+            response = await self._send_once(message)
+            location = redirect_location(response) if request.follows_redirects else None
+            if location is None:
                 return response
             await response.aclose()
-            url = _parse_url(str(response.next_request.url))
-            message = redirect(message, response.status_code, url)
+            message = redirect(message, response.status_code, _parse_url(location))
         raise RequestError(f"more than {MAX_REDIRECTS} redirects")
+
+    async def _send_once(self, message: httpx2.Request) -> httpx2.Response:
+        received = await self._connections(message.url).handle_async_request(
+            httpcore2.Request(
+                message.method,
+                _core_url(message.url),
+                headers=message.headers.raw,
+                content=message.content,
+            )
+        )
+        try:
+            body = CheckedBody(received)
+        except RequestError:
+            await received.aclose()
+            raise
+        response = httpx2.Response(
+            received.status,
+            headers=received.headers,
+            stream=body,
+            request=message,
+            extensions=received.extensions,
+        )
+        if _LOGGER.isEnabledFor(logging.INFO):
+            status = f"{response.http_version} {response.status_code} {response.reason_phrase}"
+            _LOGGER.info('HTTP Request: %s %s "%s"', message.method, message.url, status)
+        return response
 
     async def close(self) -> None:
         """Close all connections. Requests in flight fail."""
         self.is_closed = True
-        for client in self._clients.values():
-            await client.aclose()
+        for connections in self._routes.values():
+            await connections.aclose()
 
-    def _client(self, url: httpx2.URL) -> httpx2.AsyncClient:
-        """Return the client for the scheme and the proxy of a URL."""
-        port = url.port or (443 if url.scheme == "https" else 80)
-        route = url.scheme, proxy_for(self._proxies, url.scheme, url.host, port)
-        if route not in self._clients:
-            self._clients[route] = self._new_client(*route)
-        return self._clients[route]
-
-    def _new_client(self, scheme: str, proxy: str | None) -> httpx2.AsyncClient:
-        # Loading the system's certificates takes 40 ms, so skip it for unencrypted HTTP. A context
-        # without certificates trusts no server.
-        context = shared_tls_context() if scheme == "https" else ssl.SSLContext(_CLIENT)
-        proxy_context = proxy_tls_context(proxy)
-        try:
-            return httpx2.AsyncClient(
-                verify=context,
-                proxy=None if proxy is None else httpx2.Proxy(proxy, ssl_context=proxy_context),
-                # Otherwise a proxy that `httpx2` rejects would fail the direct requests too.
-                trust_env=False,
-                limits=self._limits,
-                timeout=None,
-                cookies=_NoCookies(),
-                headers={"User-Agent": "Mesh", "Accept-Encoding": ACCEPT_ENCODING},
+    def _connections(self, url: httpx2.URL) -> httpcore2.AsyncConnectionPool:
+        """Return the connections for the scheme and the proxy of a URL."""
+        scheme = url.scheme
+        port = url.port or (443 if scheme == "https" else 80)
+        proxy = proxy_for(self._proxies, scheme, url.host, port)
+        if (scheme, proxy) not in self._routes:
+            self._routes[scheme, proxy] = httpcore2.AsyncConnectionPool(
+                # Loading the system's certificates takes 40 ms, so skip it for unencrypted HTTP. A
+                # context without certificates trusts no server.
+                ssl_context=shared_tls_context() if scheme == "https" else ssl.SSLContext(_CLIENT),
+                proxy=None if proxy is None else _parse_proxy(proxy),
+                max_connections=None,
+                max_keepalive_connections=self._max_idle,
+                keepalive_expiry=KEEP_ALIVE,
+                network_backend=Backend(),
             )
-        except httpx2.InvalidURL, ValueError:
-            raise RequestError(INVALID_PROXY) from None
+        return self._routes[scheme, proxy]
 
 
 if is_tracing():
@@ -172,6 +194,21 @@ def proxy_tls_context(proxy: str | None) -> ssl.SSLContext | None:
     return shared_tls_context() if proxy and proxy.lower().startswith("https:") else None
 
 
+def _parse_proxy(text: str) -> httpcore2.Proxy:
+    context = proxy_tls_context(text)
+    try:
+        proxy = httpx2.Proxy(text)
+        return httpcore2.Proxy(_core_url(proxy.url), auth=proxy.raw_auth, ssl_context=context)
+    except httpx2.InvalidURL, ValueError:
+        raise RequestError(INVALID_PROXY) from None
+
+
+def _core_url(url: httpx2.URL) -> httpcore2.URL:
+    return httpcore2.URL(
+        scheme=url.raw_scheme, host=url.raw_host, port=url.port, target=url.raw_path
+    )
+
+
 def _parse_url(text: str) -> httpx2.URL:
     try:
         url = httpx2.URL(text)
@@ -182,7 +219,7 @@ def _parse_url(text: str) -> httpx2.URL:
     raise RequestError(invalid_url(text))
 
 
-def _message(client: httpx2.AsyncClient, url: httpx2.URL, request: Request) -> httpx2.Request:
+def _message(url: httpx2.URL, request: Request) -> httpx2.Request:
     # CONNECT opens a tunnel, which the program could not use.
     if _NAME.fullmatch(request.method) is None or request.method == "CONNECT":
         raise RequestError(f"unsupported method: {_on_one_line(request.method)}")
@@ -194,7 +231,7 @@ def _message(client: httpx2.AsyncClient, url: httpx2.URL, request: Request) -> h
                 f"the header {name} has a line break or a control character in its value"
             )
     try:
-        fields: list[Any] = [
+        fields = [
             (name.encode(), value.strip(" \t").encode())
             for name, value in request.headers
             if name.lower() not in _FRAMING_FIELDS
@@ -202,11 +239,13 @@ def _message(client: httpx2.AsyncClient, url: httpx2.URL, request: Request) -> h
         content = request.body if isinstance(request.body, bytes) else request.body.encode()
     except UnicodeEncodeError:
         raise RequestError("a header or the body of the request is not valid Unicode") from None
-    return client.build_request(request.method, url, headers=fields, content=content or None)
+    names = {name.lower() for name, _ in fields}
+    defaults = [field for field in _DEFAULT_FIELDS if field[0].lower() not in names]
+    return httpx2.Request(request.method, url, headers=defaults + fields, content=content or None)
 
 
 def _move_credentials(message: httpx2.Request) -> None:
-    """Move `user:password@` from the URL to a header (RFC 7617), because `httpx2` logs the URL."""
+    """Move `user:password@` from the URL to a header (RFC 7617), because the URL is logged."""
     if message.url.userinfo:
         user, _, password = message.url.userinfo.partition(b":")
         credentials = b64encode(unquote_to_bytes(user + b":" + password))

@@ -19,6 +19,20 @@ _CROSS_ORIGIN_HEADERS: Final = _BODY_HEADERS | {
 }
 
 
+def redirect_location(response: httpx2.Response) -> str | None:
+    """Return the absolute URL to which a response redirects, or None if it has no valid one."""
+    if not response.has_redirect_location:
+        return None
+    try:
+        url = httpx2.URL(response.headers["Location"])
+        if url.scheme and not url.host:
+            # Browsers accept `https:/path`.
+            url = url.copy_with(host=response.url.host)
+        return str(response.url.join(url) if url.is_relative_url else url)
+    except httpx2.InvalidURL, ValueError:
+        return None
+
+
 def redirect(request: httpx2.Request, status: int, url: httpx2.URL) -> httpx2.Request:
     """Return the request that follows a redirect to `url`.
 

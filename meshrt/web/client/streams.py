@@ -28,6 +28,7 @@ from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.instrument import OBSERVERS
+from meshrt.web.client.pool import TRANSPORT_ERRORS
 from meshrt.web.client.requests import NUMBERS, Request
 
 _IS_TRACING = is_tracing()
@@ -100,7 +101,7 @@ class Stream:
             with trio.CancelScope() as self._waiting:
                 try:
                     piece = await self._read_chunk()
-                except (httpx2.HTTPError, httpx2.StreamError, RequestError, OSError) as failure:
+                except (*TRANSPORT_ERRORS, RequestError) as failure:
                     self.failure = text_of(failure)
                     drop_tracebacks(failure)
                     self.outcome = Err(self.failure)

@@ -6,6 +6,7 @@ import logging
 import os
 import socket
 import sys
+import threading
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
@@ -601,3 +602,86 @@ def test_method_is_never_replaced() -> None:
         assert response(Request("PROPFIND", server.url)).body == "PROPFIND"
         for method in ("CONNECT", "É"):
             assert failure(Request(method, server.url)) == f"unsupported method: {method}"
+
+
+@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"])
+def test_body_that_exceeds_the_socket_buffer_is_sent_whole(host: str) -> None:
+    with Server(lambda request: answer(200, request.body)) as server:
+        request = Request("POST", f"http://{host}:{server.port}")
+        request.body = "0123456" * 2_000_000
+        assert response(request).body == request.body
+
+
+def test_connection_refused_by_an_address_is_reported() -> None:
+    with socket.socket() as bound:
+        bound.bind(("127.0.0.1", 0))
+        error = failure(Request("GET", f"http://127.0.0.1:{bound.getsockname()[1]}"))
+    assert error == f"Connection refused (os error {errno.ECONNREFUSED})"
+
+
+def test_connection_that_the_server_has_closed_is_not_reused() -> None:
+    received, closed = threading.Event(), threading.Event()
+
+    def answer_and_close(connection: Connection) -> None:
+        connection.wfile.write(answer())
+        assert received.wait(30)
+        connection.connection.shutdown(socket.SHUT_RDWR)
+        closed.set()
+
+    async def ask_twice(url: str) -> Variant:
+        kept = Pool(max_idle=1)
+        await exchange.send(kept, Request("GET", f"{url}/a"))
+        received.set()
+        assert closed.wait(30)
+        second = await exchange.send(kept, Request("GET", f"{url}/b"))
+        await kept.close()
+        return second
+
+    with Server(lambda r: answer_and_close if r.target == "/a" else answer()) as server:
+        assert isinstance(trio.run(ask_twice, server.url), Ok)
+
+
+def test_closing_a_pool_fails_the_request_in_flight() -> None:
+    arrived = threading.Event()
+
+    async def close_on_arrival(kept: Pool) -> None:
+        assert await trio.to_thread.run_sync(arrived.wait, 30)
+        await kept.close()
+
+    async def ask(url: str) -> Variant:
+        kept = Pool(max_idle=1)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(close_on_arrival, kept)
+            return await exchange.send(kept, Request("GET", url))
+
+    with Server(lambda _request: arrived.set() or silence) as server:
+        assert trio.run(ask, server.url) == Err("client is closed")
+
+
+def test_header_of_the_program_replaces_the_default() -> None:
+    with Server(lambda _request: answer()) as server:
+        request = Request("GET", server.url)
+        request.headers = [("user-agent", "Till")]
+        response(request)
+    assert server.requests[0].headers == [
+        ("Host", f"localhost:{server.port}"),
+        ("Accept", "*/*"),
+        ("Connection", "keep-alive"),
+        ("Accept-Encoding", "gzip, deflate"),
+        ("user-agent", "Till"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("location", "target"),
+    [
+        ("../c?d", "http://a.example/c?d"),
+        ("//b.example/c", "http://b.example/c"),
+        ("https:/c", "https://a.example/c"),
+        ("http://b.example:port/", None),
+    ],
+)
+def test_location_is_resolved_against_the_request(location: str, target: str | None) -> None:
+    request = httpx2.Request("GET", "http://a.example/x/y")
+    moved = httpx2.Response(302, headers={"Location": location}, request=request)
+    assert redirects.redirect_location(moved) == target
