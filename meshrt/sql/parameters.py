@@ -7,7 +7,7 @@ lazy import json
 lazy from collections.abc import Sequence
 lazy from typing import Any
 
-from meshrt.values import List, Map, Panic, Some, display
+from meshrt.values import List, Map, Panic, Some, display, float_text
 from meshrt.values.sql_strings import NULL, Blob, Typed
 lazy from meshrt.sql.timestamps import timestamp_text
 
@@ -17,6 +17,9 @@ __mesh_preload__ = ("json", "meshrt.sql.timestamps")
 __mesh_preemptible__ = True
 
 _TYPE_NAMES = {int: "Int", float: "Float", bool: "Bool"}
+_NUMBERS = (int, float)
+
+_new_string = str.__new__
 
 
 def to_parameter(value: Any, type_name: str | dict[str, Any], *inner: Any) -> Any:
@@ -27,6 +30,11 @@ def to_parameter(value: Any, type_name: str | dict[str, Any], *inner: Any) -> An
     Generic code passes the dictionary of `SqlValue` in place of the last name.
     """
     match type_name:
+        case "Int" | "Float" if value.__class__ in _NUMBERS:
+            # This is `scalar_parameter`, without its four calls.
+            typed = _new_string(Typed, value if value.__class__ is int else float_text(value))
+            typed.type_name = _TYPE_NAMES[value.__class__]
+            return typed
         case "List":
             return List.adopt([to_parameter(item, *inner) for item in value])
         case "Map":
