@@ -4,7 +4,7 @@ lazy from collections.abc import Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
-from meshrt.sql.rows import sqlite_table
+from meshrt.sql.rows import table_of
 from meshrt.values import Err, Ok, Variant
 lazy from meshrt.process.api import Process
 lazy from meshrt.sql.handle import CLOSED, Handle
@@ -84,9 +84,7 @@ def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, A
 def query_now(db: Database, sql: str, params: List) -> Variant:
     """Run `Sqlite.query` in a program without processes."""
     table_or_error = db.select(sql, params.to_python())
-    return (
-        Ok(sqlite_table(*table_or_error)) if isinstance(table_or_error, tuple) else table_or_error
-    )
+    return Ok(table_of(*table_or_error)) if isinstance(table_or_error, tuple) else table_or_error
 
 
 @mesh(

@@ -25,6 +25,8 @@ _LEAVES = {
 # Members of these classes are decoded inline, which saves two calls. The parser represents a
 # floating-point numeral as `bytes`.
 _CLASSES = {"Bool": "bool", "Float": "bytes", "Int": "int", "String": "str"}
+# A driver's value of such a class needs no conversion.
+_COLUMN_CLASSES = {"Float": "float", "Int": "int", "String": "str"}
 _COMPOSITE = {"List": "json_to_list", "Option": "json_to_option", "Map": "json_to_map"}
 
 _Parameters = Mapping[TVar, str]
@@ -132,15 +134,23 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
 
 
 def _or_default(
-    module: ModuleContext, info: StructInfo, name: str, source: str, decoded: ast.expr
+    module: ModuleContext,
+    info: StructInfo,
+    name: str,
+    source: str,
+    decoded: ast.expr,
+    *shortcuts: ast.expr,
 ) -> ast.expr:
-    """Return `decoded`, or the field's default if the mapping in `source` lacks the field."""
+    """Return `decoded`, or the field's default if the mapping in `source` lacks the field.
+
+    Each of the `shortcuts` is a cheaper condition that implies that the field is present.
+    """
     if name not in info.defaults:
         return decoded
     py = module.python
     default = py.call(module.own_exports.names["default", info.name, name], [])
     is_present = py.compare(py.constant(name), "in", py.name(source))
-    return py.choose(is_present, decoded, default)
+    return py.choose(py.any_of([*shortcuts, is_present]), decoded, default)
 
 
 def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -> ast.expr:
@@ -167,25 +177,46 @@ def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -
 
 def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
     py = module.python
+    variables = [f"value_{number}" for number in range(len(info.fields))]
+    body: list[ast.stmt] = []
+    if variables:
+        names = py.tuple_([py.constant(name) for name in info.fields])
+        pick = module.runtime("meshrt.sql.row_decoding", "row_values")
+        body.append(py.unpack(variables, py.call(pick, [py.name("row"), names])))
     values: list[ast.expr] = []
-    for name, type_ in info.fields.items():
-        column = column_type(type_)
-        assert column is not None
-        kind, optional = column
-        helper = module.runtime(
-            "meshrt.sql.row_decoding", "row_optional" if optional else "row_column"
-        )
-        parse: ast.expr = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
-        item = prune(children(prune(type_))[0] if optional else type_)
-        if isinstance(item, TCon) and item.is_data:
-            cls = module.definition(str(item.module), ("struct", item.name))
-            data = py.call(cls, [py.call(parse, [py.name("text")])])
-            parse = py.lambda_(py.arguments(["text"]), data)
-        decoded = py.call(helper, [py.name("row"), py.constant(name), parse])
-        values.append(_or_default(module, info, name, "row", decoded))
+    for (name, type_), variable in zip(info.fields.items(), variables, strict=True):
+        decoded = _column(module, name, type_, variable)
+        # `in` builds the map of a deferred row, so it is only for a NULL or missing column.
+        has_value = py.compare(py.name(variable), "is not", py.constant(None))
+        values.append(_or_default(module, info, name, "row", decoded, has_value))
     construction = py.call(module.own_exports.names[("struct", info.name)], values)
     name = module.own_exports.names[("from_row", info.name)]
-    return py.function(name, py.arguments(["row"]), [py.return_(construction)])
+    return py.function(name, py.arguments(["row"]), [*body, py.return_(construction)])
+
+
+def _column(module: ModuleContext, name: str, type_: Type, variable: str) -> ast.expr:
+    """Return the field `name`, whose item of `row_values` is in `variable`."""
+    py = module.python
+    column = column_type(type_)
+    assert column is not None
+    kind, optional = column
+    helper = module.runtime("meshrt.sql.row_decoding", "row_optional" if optional else "row_column")
+    parse: ast.expr = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
+    item = prune(children(prune(type_))[0] if optional else type_)
+    if isinstance(item, TCon) and item.is_data:
+        cls = module.definition(str(item.module), ("struct", item.name))
+        data = py.call(cls, [py.call(parse, [py.name("text")])])
+        parse = py.lambda_(py.arguments(["text"]), data)
+    decoded = py.call(helper, [py.name("row"), py.constant(name), parse, py.name(variable)])
+    if kind not in _COLUMN_CLASSES:
+        return decoded
+    # `__class__` would not do, because it is `str` for NULL.
+    test = py.compare(py.call("type", [py.name(variable)]), "is", py.name(_COLUMN_CLASSES[kind]))
+    value: ast.expr = py.name(variable)
+    if optional:
+        value = py.call(module.runtime("meshrt.values", "Some"), [value])
+        test = py.all_of([test, py.name(variable)]) if kind == "String" else test
+    return py.choose(test, value, decoded)
 
 
 # ---------------------------------------------------------------- static functions

@@ -50,12 +50,12 @@ def after_statement(sql: str, parameters: Sequence[str], result: object) -> floa
 
 
 def _outcome_text(sql: str, result: object) -> str:
-    from meshrt.sql.rows import sqlite_table
+    from meshrt.sql.rows import table_of
 
     if isinstance(result, tuple):
         names, rows = result
         rest = f" and {len(rows) - _SHOWN_ROWS} more rows" if len(rows) > _SHOWN_ROWS else ""
-        return f" returns {show((sqlite_table(names, rows[:_SHOWN_ROWS]),))}{rest}"
+        return f" returns {show((table_of(names, rows[:_SHOWN_ROWS]),))}{rest}"
     if isinstance(result, Ok) and operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE"):
         return f" changes {result._0} row{'' if result._0 == 1 else 's'}"
     return ""

@@ -2,15 +2,15 @@
 
 import re
 from decimal import Decimal
-from functools import lru_cache
 from typing import Final
 
 from psycopg import pq
 from psycopg.abc import Buffer
 from psycopg.adapt import AdaptersMap, Loader, Transformer
+from psycopg.types.numeric import IntLoader
 from psycopg.types.string import TextLoader
 
-from meshrt.sql.rows import Columns
+from meshrt.sql.rows import table_of
 from meshrt.values import EMPTY_LIST, Err, Ok, Variant
 from meshrt.values.sql_strings import Blob
 
@@ -36,6 +36,7 @@ _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
 BYTEA: Final = 17
 """The OID of the type `bytea`."""
 
+_INTEGERS: Final = (20, 21, 23)
 _FLOATS: Final = (700, 701, 1021, 1022)
 _NUMERIC: Final = 1700
 
@@ -57,7 +58,10 @@ class _DecimalLoader(Loader):
 
 
 class _Texts:
-    """The context in which psycopg reads a `bytea` as a `Blob`, and all other types as text."""
+    """The context in which psycopg reads a `bytea` as a `Blob` and an integer as an `int`.
+
+    All other types stay text, because the server's spelling cannot be restored from their values.
+    """
 
     connection = None
 
@@ -65,6 +69,8 @@ class _Texts:
         self.adapters = AdaptersMap()
         self.adapters.register_loader(0, TextLoader)
         self.adapters.register_loader(BYTEA, _BlobLoader)
+        for oid in _INTEGERS:
+            self.adapters.register_loader(oid, IntLoader)
         if has_exponents:
             self.adapters.register_loader(_NUMERIC, _DecimalLoader)
 
@@ -84,18 +90,12 @@ def rows(result: pq.abc.PGresult, rounds_floats: bool, has_exponents: bool = Fal
     if rounds_floats and any(result.ftype(number) in _FLOATS for number in numbers):
         return _ROUNDED
     try:
-        columns = _columns(*map(result.fname, numbers))
         transformer = _transformers[has_exponents]
         transformer.set_pgresult(result)
-        values = transformer.load_rows(0, result.ntuples, tuple)
+        records = transformer.load_rows(0, result.ntuples, tuple)
+        return Ok(table_of([result.fname(number) or b"" for number in numbers], records))
     except UnicodeDecodeError:
         return _NOT_UTF8
-    return Ok(columns.table(values))
-
-
-@lru_cache(1_000)
-def _columns(*names: bytes | None) -> Columns:
-    return Columns([(name or b"").decode() for name in names])
 
 
 def count(result: pq.abc.PGresult) -> Variant:

@@ -1,7 +1,7 @@
 """`Map`: an immutable map that preserves insertion order."""
 
-lazy from collections.abc import Iterable, Iterator, Sequence
-lazy from typing import Any, ClassVar
+lazy from collections.abc import Iterable, Iterator
+lazy from typing import Any, ClassVar, Self
 
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
@@ -12,6 +12,8 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import equal
 from meshrt.values.to_string import error_text
+
+_new = object.__new__
 
 
 class KeyNotFound(Panic, KeyError):
@@ -28,17 +30,50 @@ class Map(PersistentDict):
 
     `Map()` is empty; build others with `put` or `from_pairs`. `Map(entries)` takes ownership of a
     dict, which must not have Floats or computed keys as keys.
+
+    A *deferred* map, such as a row of a query, builds its dict on first use. Until then, `entries`
+    is None as in an old version, and the content is `layout.entries_of(record)`. Afterwards,
+    `record` is None. Other maps do not have these two attributes.
     """
 
-    __slots__ = ()
+    __slots__ = ("layout", "record")
+
+    layout: Any
+    record: Any
 
     mesh_hash: ClassVar[None] = None
 
     @staticmethod
     @preemptible  # The maps are not shared until they are complete.
-    def with_same_keys(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
-        """Return one map for each row of values, all with the same distinct String keys."""
-        return [Map(dict(zip(keys, values, strict=True))) for values in rows]
+    def deferred(layout: Any, records: Iterable[Any]) -> list[Map]:
+        """Return a deferred map for each record. `layout.entries_of` must not fail or block."""
+        maps = []
+        for record in records:
+            deferred = _new(Map)
+            deferred.entries = deferred._undo_log = deferred._link = None
+            deferred._is_idle = True
+            deferred.layout = layout
+            deferred.record = record
+            maps.append(deferred)
+        return maps
+
+    def own_entries(self) -> dict[Any, Any]:
+        if self.entries is None and self._link is None:
+            self._build()
+        return self.entries or super().own_entries()
+
+    def _claim(self) -> Self:
+        if self.entries is None and self._link is None:
+            self._build()
+        return super()._claim()
+
+    def _build(self) -> None:
+        """Build the dict if this is a deferred map."""
+        if (record := getattr(self, "record", None)) is not None:
+            entries = self.layout.entries_of(record)
+            # Another thread may have been faster, and its dict may already have newer versions.
+            if self.record is not None:
+                self.record, self.entries = None, entries
 
     @staticmethod
     @preemptible  # The map is not shared until it is complete.
@@ -54,9 +89,8 @@ class Map(PersistentDict):
         if key.__class__ is str or key.__class__ is int:
             # Fast path for the most common key types.
             try:
-                return self.entries[key]  # type: ignore[index]
-            except KeyError, TypeError:
-                # The key is missing, or this version does not own the dict.
+                return (self.entries or self.own_entries())[key]
+            except KeyError:
                 pass
         value = self.get(key, ABSENT)
         if value is ABSENT:

@@ -6,7 +6,7 @@ from contextlib import ExitStack, closing
 from typing import Any
 
 from meshrt.sql.handle import Handle
-from meshrt.sql.rows import sqlite_table
+from meshrt.sql.rows import table_of
 from meshrt.sql.sqlite.database import Database
 from meshrt.values import List, Map, Ok
 
@@ -80,7 +80,7 @@ class SqlitePool(RecordingPool):
 
     def query(self, _me: Any, sql: str, parameters: Iterable[str]) -> Generator[Any, Any, Any]:
         found = self.database.select(sql, [*parameters])
-        return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
+        return Ok(table_of(*found)) if isinstance(found, tuple) else found
         yield
 
     def execute(self, _me: Any, sql: str, parameters: Iterable[str]) -> Generator[Any, Any, Any]:

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.sql.rows import sqlite_table, sqlite_text
+from meshrt.sql.rows import table_of, text_of
 from meshrt.sql.sqlite.database import Database, open_database
 from meshrt.values import Err, Ok, display
 
@@ -23,7 +23,7 @@ def database() -> Iterator[Database]:
 def shown(database: Database, sql: str, *parameters: str) -> str:
     """Run a query and return its displayed rows or error."""
     found = database.select(sql, parameters)
-    return display(sqlite_table(*found) if isinstance(found, tuple) else found)
+    return display(table_of(*found) if isinstance(found, tuple) else found)
 
 
 VALUES = [
@@ -57,8 +57,8 @@ def test_reals_use_the_sqlite_format_when_it_is_exact(digits: int, power: int) -
     value = digits * 10.0**power
     with closing(sqlite3.connect(":memory:")) as connection, connection:
         (text,) = connection.execute("SELECT printf('%!.15g', ?)", (value,)).fetchone()
-    assert float(sqlite_text(value)) == value
-    assert sqlite_text(value) == text or float(text) != value
+    assert float(text_of(value)) == value
+    assert text_of(value) == text or float(text) != value
 
 
 def test_column_order_is_preserved_and_duplicate_names_are_numbered(database: Database) -> None:
