@@ -298,10 +298,11 @@ end
 BURSTS = """
 import asyncio, gc, threading
 from django.db import connection
-from meshrt.python.calls import event_loop, thread
+from meshrt.process.scheduling import thread_pool
+from meshrt.python.calls import event_loop
 from trio._core import _thread_cache
 
-event_loop.IDLE_TIMEOUT = thread.IDLE_TIMEOUT = _thread_cache.IDLE_TIMEOUT = 1
+event_loop.IDLE_TIMEOUT = thread_pool.IDLE_TIMEOUT = _thread_cache.IDLE_TIMEOUT = 1
 gc.disable()
 BARRIER = threading.Barrier(4)
 

@@ -14,6 +14,7 @@ from meshrt.process.core.key_role import key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.thread_pool import Call
 from meshrt.system.crash.report import is_part, title
 
 
@@ -73,7 +74,7 @@ def status(process: Process) -> str:
     if process.waiting:
         return "receiving"
     if process.awaiting is not None:
-        return "waiting"
+        return process.awaiting.site.status if isinstance(process.awaiting, Call) else "waiting"
     if process.operation is not None:
         return "operating"
     return "computing" if process in scheduler.background else "runnable"

@@ -4,28 +4,87 @@ If the process cannot be parked (see `parking`), the call runs inline. A process
 during the call does not wait for the thread, but is not quiescent until the thread has returned.
 """
 
+from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Generator
-from typing import Any, Final
+from contextlib import suppress
+from functools import partial
+from typing import Any, ClassVar, Final
 
-from outcome import capture
-from trio import CapacityLimiter, to_thread
-from trio.lowlevel import RunVar
+from trio import RunFinishedError
 
-from meshrt.process.core.held_effects import release
+from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
-from meshrt.process.core.quiescence import begin_work, end_work
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
+from meshrt.process.scheduling.thread_pool import Site, start_now, take_worker
 from meshrt.system.offload import OFFLOAD, make
 
-# The maximum number of concurrent CPU-bound calls. They compete with the node for cores.
-_MAX_CPU_CALLS: Final = 8
 
-# The maximum number of concurrent I/O-bound calls. With Trio's default limit, 40 readers of idle
-# pipes would block all other calls.
-_MAX_IO_CALLS: Final = 1000
+class _Limit:
+    """The running calls of one kind. Processes that wait for a place proceed in order."""
 
-_limiters: Final[RunVar[dict[int, CapacityLimiter] | None]] = RunVar("thread_offload", None)
+    size: ClassVar[int]
+
+    def __init__(self) -> None:
+        self.clear()
+
+    def clear(self) -> None:
+        """Forget the calls that outlive the run."""
+        self.running = 0
+        self._waiting: OrderedDict[object, Process] = OrderedDict()
+
+    def wait(self, me: Process) -> Generator[Any, Any]:
+        """Suspend `me` until `release` passes a place to it."""
+        ticket = me.awaiting = object()
+        self._waiting[ticket] = me
+        scheduler.operations += 1
+        try:
+            yield
+        except BaseException:
+            if self._waiting.pop(ticket, None) is None:
+                # The process got its place just before the exit signal.
+                self.release()
+            raise
+        finally:
+            scheduler.operations -= 1
+
+    def release(self) -> None:
+        """Pass a place to the first waiting process, or free it."""
+        if self._waiting:
+            ticket, process = self._waiting.popitem(last=False)
+            process.resume(ticket, None)
+        else:
+            self.running -= 1
+
+    def release_from_thread(self) -> Callable[[], None]:
+        """Return a function that calls `release` from a thread, unless the run is over."""
+        token = scheduler.token
+        assert token is not None
+
+        def release_soon() -> None:
+            with suppress(RunFinishedError):
+                token.run_sync_soon(self.release)
+
+        return release_soon
+
+
+class _CpuLimit(_Limit):
+    # These calls compete with the node for cores.
+    size = 8
+
+
+class _IoLimit(_Limit):
+    # With a low limit, the readers of idle pipes would block all other calls.
+    size = 1000
+
+
+_CPU_CALLS: Final = per_run(_CpuLimit())
+_IO_CALLS: Final = per_run(_IoLimit())
+
+# The sites by the name of their function.
+_sites: Final[defaultdict[str, Site]] = per_run(defaultdict(Site))
 
 
 def call(function: Callable[..., Any], *arguments: Any) -> Any:
@@ -35,7 +94,7 @@ def call(function: Callable[..., Any], *arguments: Any) -> Any:
     """
     if parkable() is None:
         return function(*arguments)
-    return _parked(_MAX_CPU_CALLS, function, *arguments)
+    return _parked(_CPU_CALLS, function, arguments)
 
 
 def wait(function: Callable[..., Any], *arguments: Any) -> Any:
@@ -43,47 +102,42 @@ def wait(function: Callable[..., Any], *arguments: Any) -> Any:
     if parkable() is None:
         return function(*arguments)
     # An iterator over lines waits outside of the library function that has created it.
-    release()
-    return _parked(_MAX_IO_CALLS, function, *arguments)
+    if HELD:
+        release()
+    return _parked(_IO_CALLS, function, arguments)
 
 
-def _steps(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
-    return me.trio(_work, me, *arguments)
+def in_pool(me: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
+    """Like `wait`, for suspending code. The process `me` must delegate to this generator."""
+    steps: Generator[Any, Any, Any] = _parked.generator(me, _IO_CALLS, function, arguments)
+    return steps
+
+
+def _steps(
+    me: Process, limit: _Limit, function: Callable[..., Any], arguments: tuple[Any, ...]
+) -> Generator[Any, Any, Any]:
+    if limit.running < limit.size:
+        limit.running += 1
+    else:
+        yield from limit.wait(me)
+    try:
+        worker = take_worker(start_now)
+    except BaseException:
+        limit.release()
+        raise
+    try:
+        site = _sites[getattr(function, "__qualname__", "")]
+        return (yield from worker.run(me, site, partial(function, *arguments)))
+    finally:
+        if worker.abandoned:
+            # The call keeps its place for as long as its thread runs.
+            worker.calls.put(limit.release_from_thread())
+        else:
+            limit.release()
+        worker.leave()
 
 
 _parked: Final = Suspending(_steps)
-
-
-class _ProcessLimiter:
-    """A limiter for `to_thread.run_sync` that counts the thread as work of `process`.
-
-    Trio holds a limiter for exactly as long as the thread runs, even if the call is abandoned.
-    """
-
-    def __init__(self, process: Process, limiter: CapacityLimiter) -> None:
-        self._process = process
-        self._limiter = limiter
-
-    async def acquire_on_behalf_of(self, borrower: object) -> None:
-        await self._limiter.acquire_on_behalf_of(borrower)
-        begin_work(self._process)
-
-    def release_on_behalf_of(self, borrower: object) -> None:
-        self._limiter.release_on_behalf_of(borrower)
-        end_work(self._process)
-
-
-async def _work(me: Process, limit: int, function: Callable[..., Any], *arguments: Any) -> Any:
-    limiters = _limiters.get()
-    if limiters is None:
-        limiters = {number: CapacityLimiter(number) for number in (_MAX_CPU_CALLS, _MAX_IO_CALLS)}
-        _limiters.set(limiters)
-    limiter: Any = _ProcessLimiter(me, limiters[limit])
-    # Trio would store an exception in a frame of its traceback, and that cycle keeps `arguments`.
-    outcomes = await to_thread.run_sync(
-        lambda: [capture(function, *arguments)], abandon_on_cancel=True, limiter=limiter
-    )
-    return outcomes.pop().unwrap()
 
 
 def install() -> None:

@@ -27,7 +27,7 @@ async def _run_sync(
 
 
 def _in_place(
-    me: Any, _limit: int, function: Callable[..., Any], *arguments: Any
+    me: Any, _limit: object, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
     yield from me.sleep(delay(sim.running) * 1000)
     return function(*arguments)
@@ -74,6 +74,6 @@ def _call_python_in_place(module: Any) -> None:
             raise module.own_panic(failure) from None
 
     worker = SimpleNamespace(calls=SimpleNamespace(put=lambda call: call()), leave=lambda: None)
-    patches.replace(module, "Worker", lambda: worker)
+    patches.replace(module, "take_worker", lambda _start: worker)
     patches.replace(module, "in_thread", preemptible_in_callback(in_thread))
     patches.replace(module, "callback_in_place", lambda function: partial(call_back, function))

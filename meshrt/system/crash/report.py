@@ -471,7 +471,10 @@ def _traceback_lines(failure: BaseException) -> list[str]:
     if isinstance(failure, ExportedException):
         return failure.traceback
     # Omit the frames through which the runtime has called the Python code.
-    callers = "meshrt.python.", "meshrt.process.core.trio_call", "outcome.", "concurrent."
+    callers = (
+        *("meshrt.python.", "meshrt.process.core.trio_call", "outcome.", "concurrent."),
+        "meshrt.process.scheduling.thread_pool",
+    )
     first = failure.__traceback__
     for step in traceback_steps(failure):
         names = step.tb_frame.f_globals

@@ -27,7 +27,7 @@ def python_call(me: Process, call: BlockedCall) -> Steps:
 
 
 def file_access(me: Process, call: BlockedCall) -> Steps:
-    return thread_offload._steps(me, thread_offload._MAX_IO_CALLS, call)
+    return thread_offload.in_pool(me, call)
 
 
 def sqlite_statement(me: Process, call: BlockedCall) -> Steps:

@@ -76,7 +76,7 @@ PROCESS_WIDE = {
         *("_forked", "_idle_hook_count", "_started", "_starting", "_thread", "_ticker")
     },
     "python.hosting.inbound_calls": {"SUBMIT_TO_NODE"},
-    "python.calls.thread": {"_free", "_starts"},
+    "process.scheduling.thread_pool": {"_free", "_starts"},
     "sql.sqlite.session": {"_workers"},
     # The launcher sets these once, in the OS process of a node.
     "cluster.formation.bootstrap": {"LAUNCHED"},

@@ -10,7 +10,9 @@ from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.observe.runtime_metrics import WORKFLOW_STEPS
+from meshrt.process.scheduling import thread_pool
 from meshrt.python.calls import thread
+from meshrt.system.handover import timeout_of
 from meshrt.values import Ok
 from tests.unit.durable.workflows.owner import Owner
 from tests.unit.durable.workflows.program import (
@@ -157,7 +159,7 @@ def test_call_in_a_thread_is_recorded(program: Program, monkeypatch: pytest.Monk
         return RUNNING_STEPS[step.processes[0]].has_used_thread
 
     # The virtual time must not pass while the thread runs.
-    monkeypatch.setattr(thread, "_BLOCKING_WAIT", 60)
+    monkeypatch.setattr(thread_pool, "_BRIEF_TIMEOUT", timeout_of(60))
     step = program.step("work", work)
     assert program.run(step).result == Ok(True)
 

@@ -1,0 +1,237 @@
+"""The pool of threads: its brief waits, its limits, and the queue between two threads."""
+
+import threading
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from meshrt.process.scheduling import thread_offload, thread_pool
+from meshrt.system.handover import FOREVER, NOTHING, Handover, timeout_of
+
+Program = Callable[..., Any]
+
+IMPORTS = """
+from meshrt.process.observe.process_info import status
+from meshrt.process.scheduling.thread_offload import _IO_CALLS as limit, in_pool
+from meshrt.python.calls.thread import CallSite, callback, in_thread
+"""
+
+
+@pytest.fixture
+def waits(monkeypatch: pytest.MonkeyPatch) -> list[bool]:
+    """Record whether each brief wait of the dispatcher gets a message."""
+    outcomes: list[bool] = []
+    take = Handover.take
+
+    def recording_take(self: Handover, timeout: Any) -> Any:
+        item = take(self, timeout)
+        if timeout is thread_pool._BRIEF_TIMEOUT:
+            outcomes.append(item is not NOTHING)
+        return item
+
+    monkeypatch.setattr(Handover, "take", recording_take)
+    return outcomes
+
+
+@pytest.fixture
+def patient(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make every call count as short, however loaded the machine is."""
+    monkeypatch.setattr(thread_pool, "_BRIEF", 60)
+    monkeypatch.setattr(thread_pool, "_BRIEF_TIMEOUT", timeout_of(60))
+
+
+def test_handover_delivers_every_item_in_order_despite_timeouts() -> None:
+    there, back = Handover(), Handover()
+
+    def echo() -> None:
+        while (item := there.take(timeout_of(0.000001))) is not None:
+            if item is not NOTHING:
+                back.put(item)
+
+    thread = threading.Thread(target=echo)
+    thread.start()
+    for number in range(0, 1000, 2):
+        there.put(number)
+        there.put(number + 1)
+        assert [back.take(FOREVER), back.take(FOREVER)] == [number, number + 1]
+    there.put(None)
+    thread.join(30)
+    assert back.take(timeout_of(0)) is NOTHING
+
+
+@pytest.mark.usefixtures("patient")
+def test_short_calls_share_a_thread_and_do_not_suspend(program: Program, waits: list[bool]) -> None:
+    source = """
+def main(me):
+    for _ in range(10):
+        log.append((yield from in_pool(me, get_ident)))
+        log.append((yield from in_thread(me, CallSite(False), get_ident)))
+"""
+    [thread] = set(program(IMPORTS + source, get_ident=threading.get_ident).log)
+    assert thread != threading.get_ident()
+    assert waits == [True] * 20
+
+
+def test_call_that_blocks_after_many_short_ones_stops_no_other_process(program: Program) -> None:
+    source = """
+def other(me, boss):
+    log.append(status(boss))
+    released.set()
+
+def main(me):
+    released.set()
+    for _ in range(200):
+        yield from in_pool(me, released.wait, 30)
+    released.clear()
+    spawn(late, me)
+    log.append((yield from in_pool(me, released.wait, 30)))
+
+def late(me, boss):
+    while boss.awaiting is None:
+        yield from me.sleep(1)
+    other(me, boss)
+"""
+    assert program(IMPORTS + source, released=threading.Event()).log == ["operating", True]
+
+
+@pytest.mark.parametrize(("site", "rest"), [("shared", 0), ("CallSite(False)", 60)])
+def test_processes_that_block_at_once_cost_one_wait(
+    program: Program, waits: list[bool], monkeypatch: pytest.MonkeyPatch, site: str, rest: int
+) -> None:
+    monkeypatch.setattr(thread_pool, "_REST", rest)
+    source = f"""
+shared = CallSite(False)
+
+def block(me, boss):
+    boss.send(None)
+    yield from receive(me)
+    yield from in_thread(me, {site}, lambda: released.wait(30))
+    boss.send(None)
+
+def main(me):
+    children = [spawn(block, me) for _ in range(20)]
+    for child in children:
+        yield from receive(me)
+    for child in children:
+        child.send(None)
+    while any(child.awaiting is None for child in children):
+        yield me.yield_turn()
+    released.set()
+    for child in children:
+        yield from receive(me)
+"""
+    assert program(IMPORTS + source, released=threading.Event()).error == ""
+    assert waits == [False]
+
+
+@pytest.mark.usefixtures("patient")
+def test_loop_of_short_calls_lets_timers_fire_without_preemption(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.process.scheduling.preemption.arm", lambda: None)
+    monkeypatch.setattr(thread_pool, "_TURN", 0)
+    source = """
+def main(me):
+    from meshrt.process.core.scheduler import scheduler
+
+    scheduler.timers.start(0, lambda _timer: log.append("fired"))
+    for _ in range(2):
+        yield from in_pool(me, int)
+    log.append("called")
+"""
+    assert program(IMPORTS + source).log == ["fired", "called"]
+
+
+def test_killed_call_keeps_its_place_until_its_thread_returns(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(thread_offload._IoLimit, "size", 1)
+    source = """
+def block():
+    released.wait(30)
+    log.append("returned")
+
+def start(me, function, *arguments):
+    child = spawn(lambda me: in_pool(me, function, *arguments))
+    while child.awaiting is None:
+        yield from me.sleep(1)
+    return child
+
+def main(me):
+    first = yield from start(me, block)
+    second = yield from start(me, log.append, "second")
+    third = yield from start(me, log.append, "third")
+    for child in (second, first):
+        child.exit(me, KILLED, linked=False)
+    yield from me.sleep(1)
+    log.append("killed")
+    released.set()
+    yield from in_pool(me, log.append, "last")
+    log.append(limit.running)
+"""
+    ran = program(IMPORTS + source, released=threading.Event())
+    assert ran.log == ["killed", "returned", "third", "last", 0]
+
+
+def test_process_that_is_killed_as_it_gets_a_place_passes_it_on(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(thread_offload._IoLimit, "size", 1)
+    source = """
+def main(me):
+    limit.running = 1
+    child = spawn(lambda me: in_pool(me, log.append, "called"))
+    while child.awaiting is None:
+        yield from me.sleep(1)
+    limit.release()
+    child.exit(me, KILLED, linked=False)
+    yield me.yield_turn()
+    log.append(limit.running)
+"""
+    assert program(IMPORTS + source).log == [0]
+
+
+def test_callback_can_call_the_pinned_thread_that_waits_for_it(program: Program) -> None:
+    source = """
+from meshrt.process.api import Suspending
+
+def main(me):
+    site = CallSite(True)
+    inner = callback(Suspending(lambda me: in_thread(me, site, get_ident)))
+    log.extend((yield from in_thread(me, site, lambda: [get_ident(), inner(), inner()])))
+    log.append((yield from in_thread(me, site, get_ident)))
+"""
+    ran = program(IMPORTS + source, get_ident=threading.get_ident)
+    assert (len(ran.log), len(set(ran.log))) == (4, 1)
+
+
+def test_refused_thread_fails_a_file_call_and_delays_a_python_call(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    refusals: list[None] = []
+    start = threading.Thread.start
+
+    def refusing_start(thread: threading.Thread) -> None:
+        if refusals:
+            refusals.pop()
+            raise RuntimeError("can't start new thread")
+        start(thread)
+
+    has_helper = threading.Event()
+    thread_pool.start_soon(has_helper.set)
+    assert has_helper.wait(30)
+    monkeypatch.setattr(threading.Thread, "start", refusing_start)
+    monkeypatch.setattr(thread_pool, "_free", [])
+    monkeypatch.setattr(thread_pool, "_START_RETRY", 0)
+    source = """
+def main(me):
+    refusals.extend([None, None])
+    try:
+        yield from in_pool(me, int)
+    except RuntimeError as error:
+        log.append((str(error), limit.running))
+    log.append((yield from in_thread(me, CallSite(False), int)))
+"""
+    ran = program(IMPORTS + source, refusals=refusals)
+    assert ran.log == [("can't start new thread", 0), 0]
