@@ -71,7 +71,7 @@ def closing_on_fork(descriptor: int) -> Iterator[None]:
 class TrioSockets(trio.abc.SocketFactory):
     """A socket factory that passes the sockets of a Trio run to `close_on_fork`.
 
-    The HTTP and WebSocket client libraries reveal their sockets only after they have connected.
+    Trio and the WebSocket client library reveal their sockets only after they have connected.
     """
 
     def socket(

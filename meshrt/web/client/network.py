@@ -14,6 +14,8 @@ import httpcore2
 import trio
 from trio.lowlevel import notify_closing, wait_readable, wait_writable
 
+from meshrt.system.forking import close_on_fork
+
 _READ_SIZE: Final = 65536
 
 _FAILURES: Final = (trio.BrokenResourceError, trio.ClosedResourceError)
@@ -42,9 +44,11 @@ async def _connect(host: str, port: int) -> socket.socket:
         # A name can have several addresses, which Trio tries in parallel (RFC 8305).
         stream = await trio.open_tcp_stream(host, port)
         connected = socket.socket(fileno=stream.socket.detach())
+        close_on_fork(connected)
         connected.setblocking(False)
         return connected
     sock = socket.socket(family)
+    close_on_fork(sock)
     try:
         sock.setblocking(False)
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

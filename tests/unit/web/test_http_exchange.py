@@ -685,3 +685,11 @@ def test_location_is_resolved_against_the_request(location: str, target: str | N
     request = httpx2.Request("GET", "http://a.example/x/y")
     moved = httpx2.Response(302, headers={"Location": location}, request=request)
     assert redirects.redirect_location(moved) == target
+
+
+@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"])
+def test_connection_is_closed_in_a_forked_child(host: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    registered: list[socket.socket] = []
+    monkeypatch.setattr("meshrt.web.client.network.close_on_fork", registered.append)
+    with Server(lambda _request: answer(200, str(registered[0].getpeername()[1]))) as server:
+        assert response(Request("GET", f"http://{host}:{server.port}")).body == str(server.port)
