@@ -8,19 +8,29 @@ objects by module name. Pass `mesh` if they were compiled from Mesh.
 
 import marshal
 import sys
+from collections.abc import Mapping
+from importlib import import_module
 from time import process_time
+from types import CodeType, ModuleType
 
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.loading.loader import install
+
+
+def main_module(codes: Mapping[str, CodeType]) -> ModuleType:
+    """Load a program and return its entry module. `codes` lists each module after its imports."""
+    install(codes)
+    for name in codes:
+        # Initialize top-level `let`s before timing, as importing does for Python constants.
+        getattr(import_module(name), "__mesh_init__", lambda: None)()
+    return import_module("mesh.main")
+
 
 if __name__ == "__main__":
     size = int(sys.argv[1])
     if sys.argv[2:] == ["mesh"]:
         set_collector()
-    install(marshal.load(sys.stdin.buffer))
-    module = __import__("mesh.main", fromlist=["run"])
-    getattr(module, "__mesh_init__", lambda: None)()
-    run = module.run
+    run = main_module(marshal.load(sys.stdin.buffer)).run
     start = process_time()
     run(size)
     print(process_time() - start)

@@ -20,7 +20,7 @@ from types import CodeType
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
 from meshrt.system.gc_tuning import set_collector
-from meshrt.system.loading.loader import install
+from scripts.benchmarks.first_call import main_module
 
 ROOT = Path(__file__).parents[2]
 
@@ -41,9 +41,20 @@ class Pair:
     python: Codes
 
 
+def source_of(folder: Path, name: str) -> Path:
+    """Return the Mesh version of a program: the file `name.mpl`, or else the project `name`."""
+    file = folder / f"{name}.mpl"
+    return file if file.exists() else folder / name
+
+
+def compiled(source: Path) -> Codes:
+    """Compile a Mesh file or project as `meshc run` does."""
+    return compile_program(discover(str(source)))[0].codes
+
+
 def load(folder: Path, name: str) -> Pair:
-    """Compile `name.mpl` as `meshc run` does, and `name.py`."""
-    mesh = compile_program(discover(str(folder / f"{name}.mpl")))[0].codes
+    """Compile the Mesh version of a program, and `name.py`."""
+    mesh = compiled(source_of(folder, name))
     source = folder / f"{name}.py"
     by_hand = compile(source.read_text(), str(source), "exec", dont_inherit=True)
     return Pair(name, mesh, {"mesh.main": by_hand})
@@ -51,10 +62,7 @@ def load(folder: Path, name: str) -> Pair:
 
 def functions(codes: Codes) -> list[Run]:
     """Load a program and return its `run`, and its `run_wrapping` if defined."""
-    install(codes)
-    module = __import__("mesh.main", fromlist=["run"])
-    # Initialize top-level `let`s before timing, as importing does for Python constants.
-    getattr(module, "__mesh_init__", lambda: None)()
+    module = main_module(codes)
     return [found for name in ("run", "run_wrapping") if (found := getattr(module, name, None))]
 
 

@@ -1,0 +1,21 @@
+# Write, test and read small files in a program that has processes.
+fn work(n :: Int) -> String ! String do
+  let sizes = for i in 0..n do
+    let path = "note-${i % 20}.txt"
+    File.write(path, "first\nsecond ${i}\n")?
+    File.append(path, "third\n")?
+    if File.exists(path) do
+      File.read(path)?.length()
+    else
+      0
+    end
+  end
+  Ok("${sizes.sum()}")
+end
+
+fn run(n :: Int) -> String ! String do
+  Timer.sleep(0)
+  work(n)
+end
+
+fn main() = println(run(Env.args().head().to_int().unwrap()).unwrap())
