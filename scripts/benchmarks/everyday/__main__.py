@@ -1,10 +1,14 @@
 """Benchmark of everyday programs: untuned Mesh compared with untuned Python.
 
-    ./scripts/bench everyday [--quick] [--rounds N] [--markdown] [--chart FILE] [PROGRAM ...]
+    ./scripts/bench everyday [--quick] [--rounds N] [--markdown] [--chart FILE] [--modules]
+                             [PROGRAM ...]
 
 Each program in this folder has a Mesh and a Python version, both written for clarity. The benchmark
 measures the CPU time of repeated calls of `run` in one process, of the first call in a fresh
 process, and of the whole command (`meshc run` with a warm cache, against `python`).
+
+Half of the Mesh versions are projects with several modules and `pub` functions. A second table
+compares each with the same code in one module without `pub`. `--modules` prints only that table.
 
 The programs are a held-out set, which predicts the performance of new code. If you use one of them
 to improve the compiler, move it to `tests/programs/everyday`, and have a person who does not know
@@ -12,21 +16,35 @@ the compiler write a replacement.
 """
 
 import sys
+import tempfile
 from collections.abc import Iterator, Mapping
 from functools import partial
 from pathlib import Path
-from statistics import median
+from statistics import geometric_mean, median
 from typing import NamedTuple
 
 from scripts.benchmarks import charts, command
+from scripts.benchmarks.everyday.merging import merged
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
-from scripts.benchmarks.pairs import ROOT, Times, compare, compare_first_calls, load, medians
+from scripts.benchmarks.pairs import (
+    ROOT,
+    Times,
+    compare,
+    compare_first_calls,
+    compiled,
+    functions,
+    load,
+    medians,
+    seconds,
+    source_of,
+)
 
 FOLDER = Path(__file__).parent
 GOAL = 1.2
 LIMIT = 1.5
 """The ratio above which a program counts as slow."""
+MODULES_GOAL = 1.03
 
 
 class Sizes(NamedTuple):
@@ -40,13 +58,15 @@ PROGRAMS = {
     name: Sizes(int(full), int(quick))
     for name, full, quick in map(str.split, (FOLDER / "sizes.txt").read_text().splitlines())
 }
+PROJECTS = [name for name in PROGRAMS if source_of(FOLDER, name).is_dir()]
+"""The programs that have several modules."""
 
 
 def compare_commands(name: str, size: int, rounds: int) -> Times:
     """Time both versions as whole commands, including startup."""
     # The same command line as in `scripts/meshc`.
     meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
-    mesh = [*meshc, str(FOLDER / f"{name}.mpl"), "--", str(size)]
+    mesh = [*meshc, str(source_of(FOLDER, name)), "--", str(size)]
     python = [sys.executable, str(FOLDER / f"{name}.py"), str(size)]
     command.seconds(mesh)
     return medians([partial(command.seconds, side) for side in (mesh, python)], rounds)
@@ -64,6 +84,26 @@ def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
         compare_first_calls(pair, size, few),
         compare_commands(name, size, few),
     )
+
+
+def compare_with_one_module(name: str, size: int, rounds: int) -> Times:
+    """Time repeated calls of a project. The baseline is the same code in a single module."""
+    with tempfile.TemporaryDirectory() as folder:
+        single = Path(folder, "main.mpl")
+        single.write_text(merged(FOLDER / name))
+        runs = [functions(compiled(source))[0] for source in (FOLDER / name, single)]
+    assert len({run(size) for run in runs}) == 1, name
+    return medians([partial(seconds, run, size, of_mesh=True) for run in runs], rounds)
+
+
+def modules_table(results: Mapping[str, Times]) -> list[list[str]]:
+    """Return a row for each project, and the geometric mean of the ratios."""
+    mean = geometric_mean(times.ratio for times in results.values())
+    return [
+        ["", "modules ms", "one module ms", "ratio"],
+        *([name, *_cells((times,))] for name, times in results.items()),
+        [f"geometric mean (goal <= {MODULES_GOAL})", "", "", f"{mean:.2f}"],
+    ]
 
 
 def table(results: Mapping[str, tuple[Times, ...]]) -> list[list[str]]:
@@ -115,21 +155,36 @@ def main(arguments: list[str]) -> int:
         few=3,
     )
     parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=", ".join(PROGRAMS))
+    parser.add_argument(
+        "--modules", action="store_true", help="only compare several modules with a single one"
+    )
     charts.add_option(parser)
     options = parser.options(arguments)
     unknown = [name for name in options.programs if name not in PROGRAMS]
     if unknown:
         parser.error(f"unknown program: {unknown[0]}")
+    if options.modules and options.chart:
+        parser.error("--chart shows the comparison with Python, which --modules skips")
     print(setting(options.rounds))
-    results = {
-        name: measure(name, sizes.quick if options.quick else sizes.full, options.rounds)
+    show = markdown if options.markdown else text
+    chosen = {
+        name: sizes.quick if options.quick else sizes.full
         for name, sizes in PROGRAMS.items()
         if name in (options.programs or PROGRAMS)
     }
-    print(f"\n{(markdown if options.markdown else text)(table(results))}")
-    if options.chart:
-        ratios = {name: repeated.ratio for name, (repeated, _, _) in results.items()}
-        options.chart.write_text(chart(ratios), encoding="utf-8")
+    if not options.modules:
+        results = {name: measure(name, size, options.rounds) for name, size in chosen.items()}
+        print(f"\n{show(table(results))}")
+        if options.chart:
+            ratios = {name: repeated.ratio for name, (repeated, _, _) in results.items()}
+            options.chart.write_text(chart(ratios), encoding="utf-8")
+    projects = {
+        name: compare_with_one_module(name, size, options.rounds)
+        for name, size in chosen.items()
+        if name in PROJECTS
+    }
+    if projects:
+        print(f"\n{show(modules_table(projects))}")
     return 0
 
 
