@@ -8,8 +8,10 @@ The class of every composite value provides two methods:
     Return the pairs of parts that must be equal for `a` and `b` to be equal, or None if the values
     differ regardless of their parts. A user's `impl Eq` replaces this method.
 
-The traversals use explicit stacks, so 100,000 nested nodes need no more Python or C stack than a
-pair. Classes without these methods, such as pids, are compared with Python's operators.
+The traversals use explicit stacks, so 100,000 nested nodes cannot overflow the Python or C stack.
+For the first few levels of structs and variants, equality and hashing call the faster methods of
+`meshrt.values.derived_equality` instead. Classes without `mesh_parts` and `mesh_pairs`, such as
+pids, are compared with Python's operators.
 
 NaN is not equal to itself, so identical objects cannot be assumed to be equal.
 """
@@ -37,6 +39,9 @@ CUSTOM_EQUALITY: set[type] = set()
 PLAIN: set[type] = {int, str, bool, bytes, NoneType, Atom}
 
 LEAVES = frozenset({int, str, float, bool, bytes, NoneType, Atom})
+
+MAX_RECURSION = 16
+"""The number of levels of a value that equality and hashing visit by recursion."""
 
 UNORDERED = 2
 """The result of `order` if a NaN decides the comparison."""
@@ -98,11 +103,23 @@ def distinct(key: Any) -> Any:
     return float("nan") if key.__class__ is float and key != key else key
 
 
-def equal(a: Any, b: Any) -> bool:
-    """Return `a == b` for two values of one static type. Panics if a Python object raises."""
+def derived_pairs(a: Any, b: Any) -> Iterable[tuple[Any, Any]] | None:
+    """Implement `mesh_pairs` for a struct or variant without an `impl` of Eq."""
+    parts_of = a.__class__.mesh_parts
+    return zip(parts_of(a), parts_of(b))  # noqa: B905 - same class
+
+
+def equal(a: Any, b: Any, depth: int = MAX_RECURSION) -> bool:
+    """Return `a == b` for two values of one static type. Panics if a Python object raises.
+
+    `depth` is the number of levels that may still use recursion.
+    """
     cls = a.__class__
     if cls in LEAVES:
         same: bool = cls is b.__class__ and a == b
+        return same
+    if depth and getattr(cls, "mesh_pairs", None) is derived_pairs:
+        same = a.mesh_equals(b, depth - 1)
         return same
     stack: list[tuple[Any, Any]] = [(a, b)]
     while stack:
@@ -114,9 +131,13 @@ def equal(a: Any, b: Any) -> bool:
         if cls is tuple:
             if len(a) != len(b):
                 return False
-            pairs = zip(a, b, strict=True)
+            pairs = zip(a, b)  # noqa: B905 - same length
         else:
             pairs_of = getattr(cls, "mesh_pairs", None)
+            if depth and pairs_of is derived_pairs:
+                if a.mesh_equals(b, depth - 1):
+                    continue
+                return False
             if pairs_of is None:
                 try:
                     if a == b:
@@ -143,11 +164,34 @@ def _are_variants(a: Any, b: Any) -> bool:
     return hasattr(b, "mesh_tag") and a.mesh_type == b.mesh_type
 
 
-def structural_hash(value: Any) -> int:
+def structural_hash(value: Any, depth: int = MAX_RECURSION) -> int:
     """Return a hash for Python's dict that is consistent with `equal`.
 
-    It hashes the flattened parts, interleaved with the class and size of each composite.
+    `depth` is the number of levels that may still use recursion.
     """
+    cls = value.__class__
+    if not depth:
+        return _flat_hash(value)
+    if cls is tuple:
+        parts = value
+    elif cls in PLAIN or not hasattr(cls, "mesh_parts"):
+        return hash(value)
+    elif cls.mesh_hash is not None:
+        return hash(cls.mesh_hash(value))
+    elif cls.mesh_pairs is derived_pairs:
+        number: int = value.mesh_dict_hash(depth - 1)
+        return number
+    else:
+        parts = tuple(cls.mesh_parts(value))
+    for part in parts:
+        if part.__class__ not in LEAVES:
+            hashes = [structural_hash(part, depth - 1) for part in parts]
+            return hash(tuple(hashes))
+    return hash(parts)
+
+
+def _flat_hash(value: Any) -> int:
+    """Hash the flattened parts, interleaved with the class and size of each composite."""
     flat: list[Any] = []
     stack = [value]
     while stack:
@@ -157,7 +201,7 @@ def structural_hash(value: Any) -> int:
             parts = item
         else:
             parts_of = getattr(cls, "mesh_parts", None)
-            if parts_of is None:
+            if parts_of is None or getattr(cls, "mesh_plain", False):
                 flat.append(item)
                 continue
             user_hash = cls.mesh_hash

@@ -26,6 +26,7 @@ STATE = {
     "meshrt.values.adt.TYPES": "exchanged when an isolate is entered",
     "meshrt.values.adt.CURSORS": "keyed by class",
     "meshrt.values.decimal._exact": "a constant that is created on first use",
+    "meshrt.values.derived_equality._compiled": "a cache of code objects",
     "meshrt.values.number._SHORT_NUMBERS": "a cache of parsed numbers",
     "meshrt.values.preemption_marks.CALLS_IN_PLACE": "exchanged when an isolate is entered",
     "meshrt.values.preemption_marks.FOREIGN": "code objects, which all copies share",

@@ -7,7 +7,7 @@ from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.json.encoders import struct_encoder, variant_encoder
 from meshc.lower.pyast.names import slot_name
-from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
+from meshc.lower.pyast.native_types import is_plain_declaration
 from meshc.lower.shapes import optional_shapes, struct_shape, variant_shape
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
@@ -37,7 +37,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
         facts.append(py.assign("mesh_bound_class", py.constant(info.bound_class)))
     if info.codec is not None:
         facts.append(py.assign("mesh_codec", py.constant(info.codec)))
-    if has_plain_fields(info):
+    if is_plain_declaration(info, module.effects):
         facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own_exports.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
@@ -57,7 +57,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
     info = module.typed.interface.types[type_name]
     assert isinstance(info, SumInfo)
     base = module.runtime("meshrt.values", "Variant")
-    is_plain = is_plain_sum(info, module.effects)
+    is_plain = is_plain_declaration(info, module.effects)
     for variant in definition.variants:
         slots = [f"_{i}" for i in range(variant.arity)]
         body: Statements = [
