@@ -4,6 +4,7 @@ pipeline       runs all compiler stages
 program        the compiled program
 cache          caches programs between runs
 incremental    compiles only the modules that an edit affects
+parallel       divides the modules of a large build among forks
 dependencies   records the facts that a pass reads about the rest of the program
 earlier_modules answers queries about the modules that are checked before a module
 fingerprints   hashes the compiler's data by its structure

@@ -2,7 +2,7 @@
 
 A fingerprint covers every attribute of every object that is reachable from a value, so a new field
 of a declaration needs no change here. It leaves out only what an edit may change without affecting
-other modules: source positions, source text and the bodies of functions.
+other modules: source positions, source text, directories and the bodies of functions.
 """
 
 import marshal
@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable
 from functools import cache
 from hashlib import blake2b
 from operator import attrgetter
+from os.path import basename
 from typing import Any, NamedTuple
 
 from meshc.source import Source, Span
@@ -152,7 +153,8 @@ def _layout(cls: type) -> tuple[tuple[str], Callable[[Any], Iterable[object]]]:
     elif issubclass(cls, tuple):
         return marker, tuple
     elif issubclass(cls, Source):
-        names = ["path"]
+        # The directory depends on the command line.
+        return marker, lambda source: [basename(source.path)]
     elif cls is TVar:
         return marker, lambda variable: [variable.unsolved_bounds()]
     elif cls.__dictoffset__:

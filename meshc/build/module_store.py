@@ -56,7 +56,8 @@ class ModuleStore:
     def key(self, file: InputFile, *context: object) -> str:
         """Return the name of a file's entry. `context` holds the other arguments of the parser."""
         digest = blake2b(self._compiler, digest_size=cache_entries.DIGEST_BYTES)
-        digest.update(ascii((file.relative, file.display_path, context)).encode())
+        # Commands spell the path differently, and share the entry.
+        digest.update(ascii((file.relative, os.path.abspath(file.display_path), context)).encode())
         digest.update(file.data)
         return digest.hexdigest()
 

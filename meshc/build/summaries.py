@@ -64,7 +64,8 @@ class Links:
 
     Attributes:
         facts: The facts that hold the objects of other modules.
-        sources: The source files, by path.
+        sources: The source files, by `InputFile.relative`, which does not depend on the command.
+        relative_paths: The key in `sources` for the path of each source file.
         recorder: The recorder of the pass that is running, if any.
         open_variables: The type variables that later modules can bind. All modules share them, so a
             value that refers to one is valid only during this build.
@@ -73,13 +74,15 @@ class Links:
     def __init__(self, facts: Facts) -> None:
         self.facts = facts
         self.sources: dict[str, Source] = {}
+        self.relative_paths: dict[str, str] = {}
         self.recorder: Recorder | None = None
         self.open_variables: list[TVar] = []
 
-    def add_source(self, source: Source) -> None:
+    def add_source(self, relative: str, source: Source) -> None:
         """Add a source file. Its text becomes a dependency of each pass that reads it."""
-        self.facts.roots["text", source.path] = source.text
-        self.sources[source.path] = _WatchedSource(source, self)
+        self.facts.roots["text", relative] = source.text
+        self.relative_paths[source.path] = relative
+        self.sources[relative] = _WatchedSource(source, self)
 
     @contextmanager
     def recording(self, recorder: Recorder) -> Iterator[None]:
@@ -106,7 +109,7 @@ class _WatchedSource(Source):
 
     def _read(self) -> Source:
         if self._links.recorder is not None:
-            self._links.recorder.record((("text", self.path),))
+            self._links.recorder.record((("text", self._links.relative_paths[self.path]),))
         return self._source
 
     def line_starts(self) -> list[int]:
@@ -154,7 +157,7 @@ class Writer(pickle.Pickler):
         if identity in self._built_in:
             return _link, ("built-in", self._built_in[identity])
         if cls is Source or cls is _WatchedSource:
-            return _link, ("source", value.path)
+            return _link, ("source", self._links.relative_paths[value.path])
         if cls is LibraryFunction:
             return _link, ("library", value.name)
         if self._recorder and identity in self._addresses:

@@ -1,5 +1,6 @@
-"""Imports of the large parts of the compiler and the runtime, without the garbage collector."""
+"""Control of the garbage collector for commands that load and run the compiler."""
 
+import atexit
 import gc
 import sys
 from importlib import import_module
@@ -22,3 +23,13 @@ def preload(*names: str) -> None:
     finally:
         if was_enabled:
             gc.enable()
+
+
+def stop_collecting() -> None:
+    """Turn the garbage collector off, also for the exit. The command must run no user's code.
+
+    The data of a compilation is large and cyclic, and the OS frees it faster.
+    """
+    gc.disable()
+    atexit.unregister(gc.freeze)
+    atexit.register(gc.freeze)

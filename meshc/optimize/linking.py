@@ -42,17 +42,27 @@ def answer(requests: Mapping[str, Request]) -> dict[str, Any]:
     return dict(zip(requests, replies, strict=True))
 
 
+def advance[T](
+    coroutines: Mapping[str, Linking[T]], replies: Mapping[str, Any]
+) -> tuple[dict[str, Request], dict[str, T]]:
+    """Resume the coroutines that have a reply. Return their next requests, and their results."""
+    requests: dict[str, Request] = {}
+    results: dict[str, T] = {}
+    for name, reply in replies.items():
+        try:
+            requests[name] = coroutines[name].send(reply)
+        except StopIteration as stop:
+            results[name] = stop.value
+    return requests, results
+
+
 def run_together[T](coroutines: Mapping[str, Linking[T]]) -> dict[str, T]:
     """Run the coroutines of some modules as one program, and return their results in order."""
     results: dict[str, T] = {}
     replies: dict[str, Any] = dict.fromkeys(coroutines)
     while replies:
-        requests: dict[str, Request] = {}
-        for name, reply in replies.items():
-            try:
-                requests[name] = coroutines[name].send(reply)
-            except StopIteration as stop:
-                results[name] = stop.value
+        requests, finished = advance(coroutines, replies)
+        results |= finished
         replies = answer(requests) if requests else {}
     return {name: results[name] for name in coroutines}
 

@@ -20,7 +20,7 @@ from meshc.reporting.reporter import Reporter
 lazy from meshc.build.incremental import check_program
 lazy from meshc.build.pipeline import CompilationFailed
 lazy from meshc.cli.file_watcher import WAITING, FileWatcher
-lazy from meshc.cli.preloading import preload
+lazy from meshc.cli.preloading import preload, stop_collecting
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.syntax.soft_keywords import is_test_file
 lazy from meshc.tools.ide.call_deadlocks import call_cycle_hints
@@ -97,8 +97,7 @@ def _findings(
     inputs: Inputs, needs_main: bool, hints: bool, python: bool
 ) -> tuple[list[Diagnostic], str | None]:
     """Return the diagnostics of all files, and a project-level error message or None."""
-    # The garbage collector would repeatedly traverse the ASTs, which all stay alive.
-    gc.disable()
+    stop_collecting()
     preload("meshc.build.incremental")
     diagnostics = [*manifest_warnings(inputs)]
     cached = None if hints or python else _with_cached_modules(inputs, needs_main)

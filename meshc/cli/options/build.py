@@ -4,7 +4,7 @@ import argparse
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes, require_pass
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
-from meshc.cli.preloading import preload
+from meshc.cli.preloading import preload, stop_collecting
 lazy from meshc.cli.commands.build import build, list_passes
 lazy from meshc.optimize.pipeline import ALL_PASSES, passes_after
 
@@ -48,6 +48,7 @@ def execute(options: argparse.Namespace) -> int:
         return list_passes()
     if options.path is None:
         raise UsageError("the following arguments are required: DIR")
+    stop_collecting()
     preload("meshc.cli.commands.build")
     return build(options, _disabled_passes(options))
 

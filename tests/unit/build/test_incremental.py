@@ -4,6 +4,7 @@ import os
 import pickle
 import sys
 from pathlib import Path
+from types import CodeType
 
 import pytest
 
@@ -15,8 +16,10 @@ from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.summaries import Links, Reader, Writer, without_tables
 from meshc.cache_directory import cache_directory
+from meshc.discovery import discover
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.source import Source
+from meshc.tools.testing.targets import program_of, project_modules, select
 from meshc.types.constraints.solver import Context
 from meshc.types.typed import TypedModule
 from tests.support import forking
@@ -236,7 +239,7 @@ def test_reading_a_body_or_a_side_table_of_a_summary_is_an_error() -> None:
     facts = Facts()
     links = Links(facts)
     typed = pipeline.analyse_program(inputs_of(SOURCES)).modules[0]
-    links.add_source(typed.source)
+    links.add_source("a.mpl", typed.source)
     facts.roots["base"] = Reader(Writer(links).write(without_tables(typed)), links).load()
     summary = Recorder(facts).view("base", TypedModule)
     with pytest.raises(Uncacheable, match="refs"):
@@ -249,7 +252,7 @@ def test_source_text_of_another_module_is_a_dependency() -> None:
     facts = Facts()
     links, recorder = Links(facts), Recorder(facts)
     for path in ("a.mpl", "b.mpl", "c.mpl"):
-        links.add_source(Source(path, "x\ny"))
+        links.add_source(path, Source(path, "x\ny"))
     with links.recording(recorder):
         assert links.sources["a.mpl"].text == "x\ny"
         assert links.sources["b.mpl"].position(2) == (2, 1)
@@ -493,3 +496,26 @@ end
     inputs = inputs_of({"clock": clock, "main": "import Clock as Time\nfn main() = ()"})
     assert not pipeline.analyse_program(inputs).effects.inline_handlers
     verified_build(inputs)
+
+
+@pytest.mark.slow
+def test_commands_share_modules_however_they_spell_the_path(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    sources = edited(SOURCES, "base", "pub fn unit", 'pub fn odd() = "\\q"\npub fn unit')
+    sources["main"] = sources["main"].replace("fn main() = ", "fn main() do\n  Timer.sleep(1)\n  ")
+    sources["main"] += "end\n"
+    sources["a.test"] = 'import Left\ntest "a" do\n  assert_eq(Left.run(), 2)\nend\n'
+    for name, text in sources.items():
+        (tmp_path / f"{name}.mpl").write_text(text)
+    monkeypatch.chdir(tmp_path)
+    assert work(verified_build(discover("."))) == (ALL, ALL)
+    assert work(verified_build(discover(f"../{tmp_path.name}"))) == ("", "")
+    inputs = program_of(project_modules(select(None).root), "a.test.mpl")
+    build = Build(inputs, ModuleStore(), entry_last=True)
+    program, (warning,) = build.compile()
+    assert work(build) == ("Main", "Main")
+    code = program.codes["mesh.base"]
+    functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
+    paths = {warning.source.path, code.co_filename, *(f.co_filename for f in functions)}
+    assert paths == {str(tmp_path / "base.mpl")}
