@@ -205,12 +205,13 @@ def _patch_database(module: Any) -> None:
         connection = database._connection
         if not sim.options.uses_fast_paths or database.closed or database.in_transaction:
             return None
-        scanned = module.statement(sql, database.strict)
         # A shared file stands for a database server, which no query reaches inline.
-        if files.is_shared(connection.file) or not scanned.selects or scanned.calls:
+        if files.is_shared(connection.file) or not database._plans[sql].statement.selects:
             return None
-        sql_events.before_statement(sql)
         if (result := real(database, sql, parameters)) is not None:
+            # The worker announces a query that does not run here. A query changes nothing, so a
+            # fault that follows it has the same effect as one that precedes it.
+            sql_events.before_statement(sql)
             sql_events.after_statement(sql, parameters, result)
             # A loop that polls the database waits, as it does without this fast path.
             sim.running.suspend(sim.now + _INLINE_QUERY)
@@ -218,6 +219,13 @@ def _patch_database(module: Any) -> None:
         return result
 
     real = patches.replace(module.Database, "select_inline", select_inline)
+    # Faults and lock waits are injected in the worker, so all writes go there.
+    patches.replace(module.Database, "execute_inline", lambda *_: None)
+    patches.replace(
+        module.Database,
+        "_read_busy_timeout",
+        lambda database: round(database._connection.busy_timeout * 1000),
+    )
 
 
 @patches.each_copy("meshrt.sql.sqlite.session")

@@ -19,7 +19,7 @@ the statement is rejected.
 
 import re
 from collections.abc import Sequence
-from enum import Enum, auto
+from enum import IntEnum, auto
 from typing import Final
 
 from meshrt.sql.sqlite import operands
@@ -33,6 +33,9 @@ BOOLEANS: Final = {"true": 1, "false": 0}
 MISMATCH: Final = "mesh_type_mismatch"
 """The SQL function that fails a statement when it compares text with a number."""
 
+# A String that starts with a letter is text, unless it starts like one of the special words.
+_SPECIAL_STARTS: Final = frozenset(("tru", "fal", "inf", "Inf", "NaN"))
+
 _ORDERINGS: Final = frozenset(("<", "<=", ">", ">=", "between"))
 
 _NUMBER_FUNCTIONS: Final = re.compile(
@@ -45,7 +48,7 @@ _TEXT_FUNCTIONS: Final = re.compile(
 )
 
 
-class Kind(Enum):
+class Kind(IntEnum):
     """The kind of a parameter. The first four are Strings, and are named for what they spell.
 
     `INTEGER` is the form in which SQLite writes an integer, which `007` and `+7` are not.
@@ -70,6 +73,8 @@ def kind_of(value: object) -> Kind:
     """Return the kind of a value that is ready for `sqlite3`."""
     if not isinstance(value, str):
         return Kind.NUMBER if isinstance(value, int | float) else Kind.OTHER
+    if value >= ":" and value[:3] not in _SPECIAL_STARTS:
+        return Kind.TEXT
     if value in BOOLEANS:
         return Kind.BOOLEAN
     number = as_number(value)

@@ -19,7 +19,7 @@ from typing import Final
 MAX_CACHED_LENGTH: Final = 5_000
 
 # A literal with a doubled quote is scanned as two adjacent literals. Double-quoted identifiers are
-# scanned whole, because they may be rewritten.
+# scanned whole, because they may be rewritten. A call, such as `replace(`, is not a keyword.
 _TOKEN: Final = re.compile(
     r"""
     '[^']*'? | `[^`]*`? | \[[^\]]*\]?
@@ -33,31 +33,6 @@ _TOKEN: Final = re.compile(
     """,
     re.DOTALL | re.VERBOSE,
 )
-
-# Keywords that may precede a parenthesis without being a function call.
-_NO_CALLS: Final = frozenset(
-    (
-        *(
-            "all",
-            "and",
-            "as",
-            "between",
-            "by",
-            "case",
-            "cast",
-            "distinct",
-            "else",
-            "except",
-            "exists",
-        ),
-        *("from", "having", "in", "intersect", "join", "limit", "not", "offset", "on", "or"),
-        *("select", "then", "union", "using", "values", "when", "where"),
-    )
-)
-
-# Operators that call a function, which may be slow even for a single pair of strings.
-_LONG: Final = frozenset(("like", "glob", "match", "regexp"))
-
 
 # A primary key with one of PostgreSQL's auto-incrementing column types.
 _SERIAL: Final = re.compile(
@@ -77,7 +52,7 @@ class Statement:
         keyword: The first word, in lower case.
         parameters: The number of parameters.
         selects: Whether it is a read-only query.
-        calls: Whether it calls a function.
+        uses_rows: Whether it is a query, or inserts, updates or deletes rows.
         is_single: Whether it was the only statement in the input.
     """
 
@@ -85,7 +60,7 @@ class Statement:
     keyword: str
     parameters: int
     selects: bool
-    calls: bool
+    uses_rows: bool
     is_single: bool
 
 
@@ -99,7 +74,6 @@ def _read(sql: str, strict: bool) -> Statement:
     numbers: dict[str, int] = {}
     highest = 0
     first = ""
-    calls = "->" in sql
     changes = False
     before = ""
     serial: re.Match[str] | None = None
@@ -108,7 +82,9 @@ def _read(sql: str, strict: bool) -> Statement:
         kind = token.lastgroup
         text = token.group()
         if kind == "end":
-            if first and _complete(first, sql[: token.end()]):
+            if not first:
+                continue
+            if _complete(first, sql[: token.end()]):
                 break
         elif kind == "placeholder":
             number = _number(text, highest, numbers)
@@ -118,8 +94,6 @@ def _read(sql: str, strict: bool) -> Statement:
         elif kind == "name":
             if strict:
                 text = _name(text)
-        elif kind == "call":
-            calls = calls or text.lower() not in _NO_CALLS
         elif kind == "word":
             if strict and before not in "(," and (key := _SERIAL.match(sql, token.start())):
                 serial = key
@@ -128,16 +102,16 @@ def _read(sql: str, strict: bool) -> Statement:
             elif serial is not None and token.end() == serial.end() and not serial[1]:
                 # Without this, SQLite could reuse the ID of a deleted row.
                 text += " AUTOINCREMENT"
-            calls = calls or text.lower() in _LONG
             changes = changes or text.lower() in _CHANGES
         if kind != "comment":
             before = text
-        if kind != "comment" and kind != "end" and not first:
+        if kind != "comment" and not first:
             first = text.lower()
         pieces.append(text)
     selects = first in ("select", "with") and not changes
+    uses_rows = first in ("select", "with") or first in _CHANGES
     is_single = all(token.lastgroup in ("comment", "end") for token in tokens)
-    return Statement("".join(pieces), first, highest, selects, calls, is_single)
+    return Statement("".join(pieces), first, highest, selects, uses_rows, is_single)
 
 
 _read_cached: Final = lru_cache(500)(_read)

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from meshrt.sql.parameters import to_parameter
-from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.binding import register_functions
 from meshrt.sql.sqlite.database import Database
-from meshrt.sql.sqlite.statement_scanner import statement
+from meshrt.sql.sqlite.plans import Plans
 from meshrt.values import Ok
 from meshrt.values.decimal import parsed_decimal
 from tests.unit.sql.pools import SqlitePool, memory_database
@@ -32,7 +32,13 @@ def database() -> Iterator[sqlite3.Connection]:
 
 
 def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
-    return Binder(database, True).run(statement(sql), parameters, list)
+    register_functions(database)
+    return run(database, Plans(database, True, is_private=False), sql, *parameters)
+
+
+def run(database: sqlite3.Connection, plans: Plans, sql: str, *parameters: str) -> list[Any]:
+    form, values = plans.checked(sql, plans[sql], bool(parameters)).bind(parameters)
+    return database.execute(form.text, values).fetchall()
 
 
 @pytest.mark.parametrize(
@@ -261,10 +267,10 @@ def test_transaction_sees_a_schema_change_that_precedes_its_lock(tmp_path: Path)
 
     first, second = (sqlite3.connect(tmp_path / "db", isolation_level=None) for _ in range(2))
     with closing(first), closing(second):
-        binder = Binder(first, True)
+        plans = Plans(first, True, is_private=False)
         first.set_trace_callback(change_schema)
-        binder.run(statement("BEGIN IMMEDIATE"), [], list)
-        assert binder.run(statement("SELECT v FROM t WHERE v < ?"), ["7"], list) == []
+        run(first, plans, "BEGIN IMMEDIATE")
+        assert run(first, plans, "SELECT v FROM t WHERE v < ?", "7") == []
 
 
 def test_schema_check_does_not_start_the_snapshot_of_a_deferred_transaction(tmp_path: Path) -> None:

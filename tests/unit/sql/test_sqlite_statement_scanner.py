@@ -15,7 +15,7 @@ FIRST = [
     ("select 1", "select 1"),
     ("select 1; select 2", "select 1"),
     ("select 1;", "select 1"),
-    (";; select 1; rubbish '", ";; select 1"),
+    (";; select 1; rubbish '", " select 1"),
     (
         "select ';', \";\", `;`, [;] /* ; */ -- ;\n; drop table x",
         "select ';', \";\", `;`, [;] /* ; */ -- ;\n",
@@ -101,21 +101,21 @@ def test_strict_mode_rewrites_serial_keys_as_autoincrement(sql: str, text: str) 
 
 
 BRIEF = [
-    ("select a from t where id = ?", True, False),
-    ("/* all */ SELECT a FROM t WHERE id IN (?, ?) AND (b = 1)", True, False),
-    ("select count(*) from t", True, True),
-    ("select a from t where b LIKE ?", True, True),
-    ("select a -> 'b' from t", True, True),
-    ("with x as (select 1) select * from x", True, False),
-    ("with x as (select 1) delete from t where a in x", False, False),
-    ("insert into t select 1", False, False),
+    ("select a from t where id = ?", True, True),
+    ("/* all */ SELECT a FROM t WHERE id IN (?, ?) AND (b = 1)", True, True),
+    ("select replace(a, 'x', 'y') from t", True, True),
+    ("with x as (select 1) select * from x", True, True),
+    ("with x as (select 1) delete from t where a in x", False, True),
+    ("insert into t select 1", False, True),
+    ("create table u as select 1", False, False),
+    ("pragma foreign_keys = off", False, False),
 ]
 
 
-@pytest.mark.parametrize(("sql", "selects", "calls"), BRIEF)
-def test_selects_and_function_calls_are_detected(sql: str, selects: bool, calls: bool) -> None:
+@pytest.mark.parametrize(("sql", "selects", "uses_rows"), BRIEF)
+def test_queries_and_writes_are_detected(sql: str, selects: bool, uses_rows: bool) -> None:
     found = statement(sql)
-    assert (found.selects, found.calls) == (selects, calls)
+    assert (found.selects, found.uses_rows) == (selects, uses_rows)
 
 
 @given(st.text(alphabet="'\"`[]-/* ;?$:1a\n", max_size=40), st.booleans())

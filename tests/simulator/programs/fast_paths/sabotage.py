@@ -47,7 +47,8 @@ def lose_inline_rows() -> None:
 
     def read(*arguments: Any) -> Any:
         result = run(*arguments)
-        return (result[0], []) if sys._getframe(1).f_code.co_name == "select_inline" else result
+        is_inline = sys._getframe(1).f_code.co_name == "select_inline"
+        return (result[0], []) if is_inline and result is not None else result
 
     database._run = read
 
