@@ -64,7 +64,7 @@ def set_item(items: List, index: int, item: Any) -> List:
 
     Panics if the index is out of bounds.
 
-    Cost: O(log n).
+    Cost: amortized O(1) if the old list is not used again, amortized O(log n) otherwise.
 
     Example: List.set([7, 8], 1, 9)  # => [7, 9]
     """

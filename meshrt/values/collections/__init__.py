@@ -6,6 +6,7 @@ may be preempted, so moving a function between modules can change where a proces
     list, map, set, queue, range   the collection types
     iter                           iterators
     list_overlay                   the buffer that makes updates of a shared list cheap
+    list_versions                  old versions of a list whose buffer has moved on
     persistent_dict                the immutable dict under Map and Set
     dict_versions, undo_log        the sharing of one dict between versions and threads
     custom_keys                    keys with a user-defined Hash or Eq

@@ -252,3 +252,38 @@ def test_two_threads_create_the_same_atom() -> None:
         return create, create
 
     assert all(one is other for one, other in each_interruption(prepare))
+
+
+LIST_USES: dict[str, Callable[[list[List]], Any]] = {
+    "write": lambda versions: versions[2].with_item(2, "c"),
+    "write_old": lambda versions: versions[0].with_item(2, "c"),
+    "read_oldest": lambda versions: versions[0].take(3),
+    "read_middle": lambda versions: versions[1].take(3),
+    "hold_newest": lambda versions: iter(versions[2]),
+    # The writer's list is on the path from a version that is dropped at once.
+    "read_and_drop": lambda versions: versions.pop(0).take(3),
+}
+LIST_RESULTS = {
+    "write": ["a", "b", "c"],
+    "write_old": [0, 1, "c"],
+    "read_oldest": [0, 1, 2],
+    "read_middle": ["a", 1, 2],
+    "hold_newest": ["a", "b", 2],
+    "read_and_drop": [0, 1, 2],
+}
+
+
+@pytest.mark.parametrize("second", LIST_USES)
+@pytest.mark.parametrize("first", ["write", "read_oldest", "read_middle"])
+def test_list_versions_that_move_one_buffer_stay_unchanged(first: str, second: str) -> None:
+    later: list[List] = []
+
+    def prepare() -> tuple[Action, Action]:
+        oldest = List.from_iterable(range(200))
+        later[:] = [middle := oldest.with_item(0, "a"), middle.with_item(1, "b")]
+        own = [oldest if first == "read_oldest" else later[0], *later]
+        return partial(LIST_USES[first], own), partial(LIST_USES[second], [oldest, *later])
+
+    for results in each_interruption(prepare):
+        found = [[*islice(items, 3)] for items in (*results, *reversed(later))]
+        assert found == [LIST_RESULTS[first], LIST_RESULTS[second], ["a", "b", 2], ["a", 1, 2]]
