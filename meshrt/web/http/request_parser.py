@@ -12,12 +12,12 @@ first only validates the fields, and runs again with callbacks when the program 
 """
 
 import re
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
 from http import HTTPMethod
 from typing import Any, Final
-lazy from collections.abc import Callable, Mapping
 
 from httptools import HttpParserError, HttpParserUpgrade, HttpRequestParser
 
@@ -100,7 +100,7 @@ class Target:
     """
 
     handler: Any
-    parameters: "Mapping[str, str]"
+    parameters: Mapping[str, str]
     upload: int = 0
     path: str = ""
     route: str = ""
