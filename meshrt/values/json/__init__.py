@@ -13,6 +13,7 @@ consists of dict, list, str, int, Numeral, bool and None.
     decode, decimals  documents to Mesh values
     datetimes         `DateTime` to and from JSON
     pointer           access to a part of a document
+    parsed_documents  the cache of the documents that lookups use
     pretty            the pretty-printer
     validate          validation of text that becomes a `Json` value
     coercion          the run-time checks of implicit conversions to `Json`

@@ -1,40 +1,85 @@
-"""Serialization of parsed documents as canonical JSON."""
+"""Serialization of parsed documents as canonical JSON.
 
+The `json` module's C encoder does the work. It cannot be preempted, so a large document reaches it
+in pieces.
+"""
+
+from _json import make_encoder  # The `json` module would import `re`.
+from gc import get_referents
+from types import NoneType
 lazy from typing import Any
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, join_values, sorted_in_chunks
+from meshrt.values.collections.chunked import CHUNK_SIZE, join, sorted_in_chunks
 from meshrt.values.json.encode import json_float, json_string
-from meshrt.values.json.numerals import Numeral, canonical_numeral
+from meshrt.values.json.numerals import Numeral, canonical_numeral, plain_float
 
 __mesh_preemptible__ = True
 
+# A `float` is missing because the encoder writes small ones in another form than `json_float`.
+_PARSED = frozenset({dict, list, str, int, Numeral, bool, NoneType})
+
+_PIECES = 16
+
+# The encoder cannot write text verbatim. A numeral is therefore written as a string inside this
+# wrapper, which is then removed. Valid JSON cannot contain the wrapper, not even in a string.
+_WRAPPER_START, _WRAPPER_END = '{"":NaN,"n":"', '"}'
+_NAN = float("nan")
+
+
+def _encodable(numeral: Numeral) -> object:
+    number = plain_float(numeral)
+    return {"": _NAN, "n": canonical_numeral(numeral)} if number is None else number
+
+
+# The last three arguments are `sort_keys`, `skipkeys` and `allow_nan`.
+_encode = make_encoder(None, _encodable, json_string, None, ":", ",", True, False, True)
+
 
 def canonical(tree: Any) -> str:
-    """Serialize a document without whitespace and with members sorted by key."""
+    """Serialize a document without whitespace and with members sorted by key.
+
+    The document may also contain finite floats.
+    """
     cls = tree.__class__
     if cls is str:
         return json_string(tree)
-    if cls is int:
-        return str(tree)
-    if cls is Numeral:
-        return canonical_numeral(tree)
-    if cls is list:
-        if len(tree) > CHUNK_SIZE:
-            return f"[{join_values(canonical, tree, ',')}]"
-        return f"[{','.join([canonical(item) for item in tree])}]"
-    if cls is dict:
-        if len(tree) > CHUNK_SIZE:
-            return _large_object(tree)
-        members = [f"{json_string(key)}:{canonical(tree[key])}" for key in sorted(tree)]
-        return "{" + ",".join(members) + "}"
     if cls is float:
         return json_float(tree)
-    if tree is None:
-        return "null"
-    return "true" if tree else "false"
+    if (cls is not list and cls is not dict) or _fits_one_call(tree):
+        return canonical_at_once(tree)
+    if cls is list:
+        if len(tree) == 1:
+            return f"[{canonical(tree[0])}]"
+        return f"[{join([canonical(items)[1:-1] for items in _pieces(tree)], ',')}]"
+    keys = sorted_in_chunks(list(tree))
+    if len(keys) == 1:
+        return f"{{{json_string(keys[0])}:{canonical(tree[keys[0]])}}}"
+    texts = [canonical({key: tree[key] for key in piece})[1:-1] for piece in _pieces(keys)]
+    return f"{{{join(texts, ',')}}}"
 
 
-def _large_object(members: dict[str, Any]) -> str:
-    keys = sorted_in_chunks(list(members))
-    text = join_values(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",")
-    return "{" + text + "}"
+def canonical_at_once(tree: Any) -> str:
+    """Serialize a short result of the parser like `canonical`, without preemption."""
+    text = "".join(_encode(tree, 0))
+    if _WRAPPER_START not in text:
+        return text
+    first, *others = text.split(_WRAPPER_START)
+    return first + "".join([other.replace(_WRAPPER_END, "", 1) for other in others])
+
+
+def _fits_one_call(tree: Any) -> bool:
+    """Return whether a document has at most `CHUNK_SIZE` values, and no floats."""
+    level, count = [tree], 0
+    while level:
+        count += len(level)
+        if count > CHUNK_SIZE or not _PARSED.issuperset(map(type, level)):
+            return False
+        # This lists the items of all lists and dicts on the level in one call.
+        level = get_referents(*level)
+    return True
+
+
+def _pieces(items: list[Any]) -> list[list[Any]]:
+    """Split two or more items into several lists."""
+    size = min(len(items) // _PIECES + 1, CHUNK_SIZE // _PIECES)
+    return [items[at : at + size] for at in range(0, len(items), size)]

@@ -37,6 +37,15 @@ def exact_int(numeral: Numeral) -> int | None:
     return number if INT_MIN <= number <= INT_MAX else None
 
 
+def plain_float(numeral: Numeral) -> float | None:
+    """Return a Float whose `repr` is the canonical form of `numeral`, for most short numerals."""
+    if len(numeral) > _FLOAT_DIGITS:
+        return None
+    number = float(numeral)
+    # Outside this range, `repr` has an exponent.
+    return number if 1e-4 <= abs(number) < 1e16 or not numeral.strip(b"-0.") else None
+
+
 def canonical_numeral(numeral: Numeral) -> str:
     """Return the shortest form of the nearest Float if that is exact, and otherwise `numeral`.
 
@@ -44,10 +53,7 @@ def canonical_numeral(numeral: Numeral) -> str:
     """
     text = numeral.decode()
     number = float(text)
-    has_exponent = "e" in text or "E" in text
-    if len(text) <= _FLOAT_DIGITS and not has_exponent:
-        return json_float(number)
-    if number - number != 0 or not (has_exponent or "." in text):
+    if number - number != 0 or (len(text) > _FLOAT_DIGITS and text.lstrip("-").isdigit()):
         return text
     shortest = json_float(number)
     return shortest if shortest == text or _normalize(shortest) == _normalize(text) else text

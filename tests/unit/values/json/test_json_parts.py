@@ -1,16 +1,24 @@
 """`Json.find` and `Json.pretty`, compared with reference implementations in Python."""
 
 import json
+import sys
 from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.std import json as mesh_json
 from meshrt.values import NONE, Panic, Some
+from meshrt.values.collections.chunked import CHUNK_SIZE
+from meshrt.values.json import canonical as canonical_module
+from meshrt.values.json import parsed_documents
 from meshrt.values.json.canonical import canonical
-from meshrt.values.json.decode import json_to_int, json_to_json
-from meshrt.values.json.pointer import find_part
+from meshrt.values.json.decimals import json_to_decimal
+from meshrt.values.json.decode import json_to_int, json_to_json, json_to_list, json_to_map
+from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
+from meshrt.values.json.parsed_documents import MAX_DOCUMENTS, MIN_KEPT_LENGTH
+from meshrt.values.json.pointer import find_part, normalize
 from meshrt.values.json.pretty import pretty_print
 
 NAMES = st.text(st.sampled_from('a/~01"\\{,: '), max_size=3)
@@ -61,3 +69,91 @@ def test_path_without_leading_slash_panics() -> None:
 
 def test_pointer_is_unescaped_only_once() -> None:
     assert find_part('{"~1":1,"/":2}', "/~01", int) == Some(1)
+
+
+@pytest.fixture
+def parsed(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """Return the lengths of the documents that lookups parse."""
+    lengths: list[int] = []
+
+    def counting(text: str) -> Any:
+        lengths.append(len(text))
+        return parse(text)
+
+    monkeypatch.setattr(parsed_documents, "parse", counting)
+    monkeypatch.setattr(parsed_documents, "_entries", [])
+    return lengths
+
+
+def padded(number: int, length: int = MIN_KEPT_LENGTH) -> str:
+    return f'{{"n":{number},"padding":"{"x" * length}"}}'
+
+
+def test_scalars_of_a_parsed_document_need_no_second_parse(parsed: list[int]) -> None:
+    document = normalize('{"b": [1, 2.50], "a": 3}')
+    assert find_part(document, "/b/0", json_to_int) == Some(1)
+    assert find_part(document, "/b/1", json_to_json) == Some("2.5")
+    assert parsed == []
+
+
+def test_lookups_see_the_canonical_form_and_not_the_input() -> None:
+    document = normalize('{"b": [2.50], "a": 1e2}')
+    assert find_part(document, "/a", json_to_decimal)._0.text() == "100.0"
+    prices = find_part(document, "/b", lambda tree: json_to_list(tree, json_to_decimal))._0
+    assert [price.text() for price in prices] == ["2.5"]
+    members = find_part(document, "", lambda tree: json_to_map(tree, json_to_json))._0
+    assert members.keys() == ["a", "b"]
+
+
+def test_large_documents_are_parsed_once_between_lookups_in_others(parsed: list[int]) -> None:
+    large = [padded(0, 9000), padded(1, 9000)]
+    others = [padded(number) for number in range(3 * MAX_DOCUMENTS)]
+    for number, other in enumerate(others):
+        assert find_part(other, "/n", json_to_int) == Some(number)
+        assert find_part(large[0], "/n", json_to_int) == Some(0)
+        assert mesh_json.get(large[1], "n") == "1"
+    assert len(parsed) == len(large) + len(others)
+    assert len(parsed_documents._entries) == MAX_DOCUMENTS
+
+
+def test_cache_releases_short_documents_and_those_that_the_program_dropped(
+    parsed: list[int],
+) -> None:
+    short = padded(0, 1)
+    for document in (short, *[None] * 3):
+        find_part(document or padded(1), "/n", json_to_int)
+    assert (len(parsed), len(parsed_documents._entries)) == (4, 1)
+
+
+def test_parsing_a_large_document_retains_nothing() -> None:
+    document = normalize(padded(0, MAX_SINGLE_SCAN))
+    unshared = padded(0)
+    assert sys.getrefcount(document) == sys.getrefcount(unshared)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        r'["{\"\":NaN,\"n\":\"1\"}",{"":"NaN","n":"1"},0.00001,"\"}"]',
+        '{"a":1e-7,"b":[100000000000000000000,1e+16,-0.0,1e400,1e-400,0.30000000000000004]}',
+    ],
+)
+def test_canonical_text_is_unchanged(text: str) -> None:
+    assert normalize(text) == canonical(parse(text)) == text
+
+
+def test_large_document_is_encoded_in_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
+    encode, lengths = canonical_module.canonical_at_once, []
+
+    def measuring(tree: Any) -> str:
+        lengths.append(len(text := encode(tree)))
+        return text
+
+    monkeypatch.setattr(canonical_module, "canonical_at_once", measuring)
+    tree = {"z": [[[7] * 3 * CHUNK_SIZE], []], "a": dict.fromkeys(map(str, range(CHUNK_SIZE)), 0)}
+    assert canonical(tree) == json.dumps(tree, sort_keys=True, separators=(",", ":"))
+    assert max(lengths) < CHUNK_SIZE
+
+
+def test_floats_are_written_like_numerals() -> None:
+    assert canonical({"b": [1e-5, [1e-7], 1], "a": 2.0}) == '{"a":2.0,"b":[0.00001,[1e-7],1]}'
