@@ -22,8 +22,6 @@ from meshc.lower.stdlib_inliner import Variant, construct_variant, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import TFun, Type, prune
 
-WITH_KEYS = frozenset({"List.group_by", "List.max_by", "List.min_by", "List.sort_by"})
-
 Mapper = Callable[[ast.expr, InlinedCallback], ast.expr]
 """A function that lowers mapping a callback over a Python list to a new Python list."""
 

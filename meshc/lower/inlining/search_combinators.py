@@ -32,8 +32,6 @@ from meshc.lower.stdlib_inliner import (
 from meshc.syntax import tree
 from meshc.types.terms.term import TCon, Type
 
-CHAINED = frozenset({"Option.map", "Option.and_then", "Result.map", "Result.and_then"})
-
 _NOTHING = Variant("NONE", None)
 
 

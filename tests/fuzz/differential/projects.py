@@ -27,6 +27,9 @@ type Sources = dict[str, str]
 
 _EDITED_SHARE = 0.3
 _SUBSET_SHARE = 0.15
+_WAITING_SHARE = 0.25
+# With this function in place of `println`, every function and closure that prints may suspend.
+_WAITING = "fn say(text :: String) do\nTimer.sleep(0)\nprintln(text)\nend\n\n"
 # A program that exceeds the first limit without the optimizer is skipped.
 _CPU_SECONDS = (0.5, 10.0)
 
@@ -73,6 +76,8 @@ def random_project(rng: Random) -> Sources:
             text = generate_program(rng)
         else:
             text = random_state(seed)[0] if kind == "state" else random_service(seed)
+        if rng.random() < _WAITING_SHARE:
+            text = _WAITING + text.replace("println(", "say(")
         items = layouts.items_of(text)
         if items is None:
             raise Rejected(f"syntax error\n{text}")
@@ -97,6 +102,8 @@ def _with_private_functions(sources: Sources, rng: Random) -> Sources:
 def edited(sources: Sources, rng: Random) -> Sources:
     """Return a project in which one function also reads, returns or keeps a value."""
     found = [(name, head) for name, text in sources.items() for head in _FUNCTION.finditer(text)]
+    # A second top-level `let` could be read before its initialization.
+    found = [(name, head) for name, head in found if head["state"] or "\nlet " not in sources[name]]
     if not found:
         return sources | {"main": f"# A comment.\n{sources['main']}"}
     file, head = rng.choice(found)

@@ -40,7 +40,24 @@ def suspending(text: str) -> set[str]:
         ),
         # Creating a suspending closure does not suspend.
         ("fn f() = fn -> Timer.sleep(1) end\nfn main() do 1 end", set()),
-        # An indirect call may suspend if any function value of that arity may.
+        # A callback of the standard library is part of its caller, and no other call reaches it.
+        (
+            "fn f(xs :: List<Int>) = xs.map(fn x -> Timer.sleep(x) end)\n"
+            "fn run(g) = g(1)\nfn main() do 1 end",
+            {"f"},
+        ),
+        (
+            "fn wait(ms) = Timer.sleep(ms)\nfn f(xs :: List<Int>) = xs.map(wait)\n"
+            "fn run(g) = g(1)\nfn main() do 1 end",
+            {"wait", "f"},
+        ),
+        # An indirect call cannot reach a function value of another type.
+        (
+            "fn count(g :: Fun(Int) -> Int) = g(1)\nfn pause(g :: Fun(Int) -> ()) = g(1)\n"
+            "fn main() do pause(fn ms -> Timer.sleep(ms) end) end",
+            {"pause", "main"},
+        ),
+        # An indirect call may suspend if any function value of a matching type may.
         (
             "fn run(f) = f()\nfn other(f) = f(1)\nfn main() do run(fn -> Timer.sleep(1) end) end",
             {"run", "main"},
