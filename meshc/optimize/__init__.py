@@ -3,6 +3,7 @@
 linking                 the protocol of the passes that cross module boundaries
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
+bare_results            returns the payload of `Ok` and `Some` without its wrapper
 lazy_split              splits long strings lazily
 inline_send             inlines the mailbox append of `send` in loops
 

@@ -15,6 +15,7 @@ from meshc.lower import assemble, lower, pooled_constants
 from meshc.lower.assertions import AssertionsFactory
 from meshc.lower.core import ModuleContext, ModulePass, Optimization, Statements
 from meshc.lower.pyast.global_names import Exports
+from meshc.optimize.bare_results import return_bare_results
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
 from meshc.optimize.linking import Linking, run_alone
@@ -39,6 +40,7 @@ PASSES = (
     Pass("sequence-assignments", "assign loop variables one by one, so that strings grow in place"),
     Pass("ownership", "update values in place if they have one owner", change_in_place),
     Pass("unboxing", "replace collections with Python lists, deques and dicts", unbox),
+    Pass("bare-results", "return `Ok(x)` and `Some(x)` as `x`", return_bare_results),
     Pass("lazy-split", "split a long string while a loop iterates over it", make_splits_lazy),
     Pass("inline-send", "append to a mailbox without a call in loops", inline_sends),
 )

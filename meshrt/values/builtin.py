@@ -61,6 +61,16 @@ EQUAL = EqualVariant()
 GREATER = GreaterVariant()
 
 
+def as_option(bare: object) -> Variant:
+    """Return `Some(bare)`, or `NONE` for `NONE`. An optimized function omits the `Some`."""
+    return NONE if bare is NONE else Some(bare)
+
+
+def as_result(bare: object) -> Variant:
+    """Return `Ok(bare)`, or an `Err` itself. An optimized function omits the `Ok`."""
+    return bare if bare.__class__ is Err else Ok(bare)
+
+
 def compare(a: Any, b: Any) -> Variant:
     """Compare two values and return `LESS`, `EQUAL` or `GREATER`."""
     result = order(a, b)

@@ -14,6 +14,8 @@ from tests.support.emitted_code import emitted_module
 PROGRAM = """
 fn twice(x :: Int) = x + x
 
+fn half(x :: Int) = if x % 2 == 0 do Some(x / 2) else None end
+
 fn flood(pid :: Pid<Int>, n :: Int, log :: String) -> String do
   if n == 0 do
     log
@@ -30,6 +32,7 @@ actor sink() do
 end
 
 fn main() do
+  println("${half(4).unwrap_or(0)}")
   let counts = [1, 2].reduce(%{}, fn (found, n) -> found.put(n, twice(n)) end)
   for line in String.lines(flood(spawn(sink), 3, "")) do
     println("${[1, 2].map(fn n -> n + line.length() end)} ${Math.max(1, counts.size())}")
