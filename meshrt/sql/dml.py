@@ -38,5 +38,29 @@ def delete(table: str, where: Text) -> Text:
     return (f"DELETE FROM {quote_table_name(table)}", *where)
 
 
+def select_row(table: str, column: str) -> Text:
+    """Return a SELECT of the first row with a value in `column`. See `execute.cached_sql`."""
+    return (f"SELECT * FROM {quote_table_name(table)}", *by_column(column, ""), " LIMIT 1")
+
+
+def insert_row(table: str, *columns: str) -> Text:
+    """Return an INSERT with RETURNING that takes a value for each column."""
+    return (*insert(table, _placeholders(columns)), RETURNING)
+
+
+def update_row(table: str, *columns: str) -> Text:
+    """Return an UPDATE with RETURNING that takes a value for each column, and then the `id`."""
+    return update(table, _placeholders(columns), by_column("id", ""))
+
+
+def delete_row(table: str) -> Text:
+    """Return a DELETE with RETURNING that takes the `id`."""
+    return (*delete(table, by_column("id", "")), RETURNING)
+
+
+def _placeholders(columns: Iterable[str]) -> Fields:
+    return [(name, parameter("")) for name in columns]
+
+
 def _settings(fields: Fields) -> Text:
     return join(", ", ((f"{identifier(name)} = ", *value) for name, value in fields))

@@ -5,7 +5,8 @@ Placeholders are numbered only in `render`, so fragments can be concatenated and
 """
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
+from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
 from meshrt.sql.parameters import list_parameter, type_of
@@ -78,6 +79,7 @@ def identifier(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'
 
 
+@lru_cache(1_000)
 def quote_table_name(name: str) -> str:
     """Quote a table name, which may be qualified as `schema.table`."""
     return ".".join(map(identifier, name.split(".")))
@@ -90,7 +92,8 @@ def identifiers(names: Iterable[str]) -> str:
 
 def parameter(value: str) -> Text:
     """Return a fragment that binds `value` as a parameter."""
-    return (BoundParameters((0,), (value,)),)
+    # The constructor of a named tuple takes three times as long.
+    return (tuple.__new__(BoundParameters, ((0,), (value,))),)
 
 
 def join(separator: str, texts: Iterable[Text]) -> Text:
@@ -177,26 +180,26 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
 
 def render(text: Text, dialect: Dialect = "postgresql") -> tuple[str, list[str]]:
     """Return the SQL with numbered placeholders, and the parameters in order."""
-    sql_parts: list[str] = []
     parameters: list[str] = []
-    _write(text, dialect == "sqlite", sql_parts.append, parameters)
-    return "".join(sql_parts), parameters
+    return _sql_of(text, dialect == "sqlite", parameters), parameters
 
 
-def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: list[str]) -> None:
+def _sql_of(text: Text, sqlite: bool, parameters: list[str]) -> str:
+    parts: list[str] = []
     for piece in text:
         if isinstance(piece, str):
-            write(piece)
+            parts.append(piece)
         elif isinstance(piece, BoundParameters):
             # SQLite treats `$1` as a named parameter. Its syntax for the first parameter is `?1`.
             mark, first = "?" if sqlite else "$", len(parameters) + 1
             for part in piece.template:
-                write(part if isinstance(part, str) else f"{mark}{first + part}")
+                parts.append(part if isinstance(part, str) else f"{mark}{first + part}")
             parameters += piece.parameters
         elif isinstance(piece, ByDialect):
-            _write(piece.sqlite if sqlite else piece.postgresql, sqlite, write, parameters)
+            parts.append(_sql_of(piece.sqlite if sqlite else piece.postgresql, sqlite, parameters))
         else:
-            _write(piece.text(MAX_LISTED - len(parameters)), sqlite, write, parameters)
+            parts.append(_sql_of(piece.text(MAX_LISTED - len(parameters)), sqlite, parameters))
+    return "".join(parts)
 
 
 def _format_value(value: str) -> str:

@@ -50,14 +50,26 @@ class Query(SqlValue):
 
     def with_changes(self, **changes: Any) -> Query:
         """Return a copy with the given attributes replaced."""
-        new_query = Query(self.source)
-        for name in self.__slots__:
-            setattr(new_query, name, changes[name] if name in changes else getattr(self, name))
+        new_query = self._copy()
+        for name, value in changes.items():
+            setattr(new_query, name, value)
         return new_query
 
     def adding(self, clause: Clause, *pieces: Any) -> Query:
         """Return a copy with a fragment appended to `clause`."""
-        return self.with_changes(**{clause: (*getattr(self, clause), pieces)})
+        new_query = self._copy()
+        setattr(new_query, clause, (*getattr(self, clause), pieces))
+        return new_query
+
+    def _copy(self) -> Query:
+        # A loop over the slots takes ten times as long.
+        copy = object.__new__(Query)
+        copy.source, copy.columns, copy.joins = self.source, self.columns, self.joins
+        copy.conditions, copy.groups = self.conditions, self.groups
+        copy.group_conditions, copy.fragments = self.group_conditions, self.fragments
+        copy.orders, copy.limit, copy.offset = self.orders, self.limit, self.offset
+        copy.subquery_error = self.subquery_error
+        return copy
 
     def text(self) -> Text:
         return self.selecting(join(", ", self.columns) or EVERYTHING)
@@ -112,4 +124,6 @@ def bounds_error(limit: int | None, offset: int | None) -> str:
 
 
 def _clause(keyword: str, separator: str, texts: tuple[Text, ...]) -> Text:
-    return (keyword, *join(separator, texts)) if texts else ()
+    if not texts:
+        return ()
+    return (keyword, *(texts[0] if len(texts) == 1 else join(separator, texts)))

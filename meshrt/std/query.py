@@ -25,6 +25,9 @@ from meshrt.values import Panic
 lazy from meshrt.sql.expression import Expression
 lazy from meshrt.values import Atom, List
 
+# PostgreSQL's order of NULL, for each direction.
+_NULLS = {"ASC": ByDialect((), (" NULLS LAST",)), "DESC": ByDialect((), (" NULLS FIRST",))}
+
 
 @mesh("Query.from", "(String) -> Query")
 def from_(table: str) -> Query:
@@ -384,7 +387,7 @@ def order_by(query: Query, field: Atom, direction: Atom) -> Query:
              # prints as SELECT * FROM "t" ORDER BY "a" DESC
     """
     order = _require_choice(direction, ("asc", "desc"), "direction").upper()
-    nulls = ByDialect((), (" NULLS LAST" if order == "ASC" else " NULLS FIRST",))
+    nulls = _NULLS[order]
     return query.adding("orders", f"{identifier(field.name)} {order}", nulls)
 
 

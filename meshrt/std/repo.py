@@ -9,7 +9,8 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
-from meshrt.sql.fragment import ByDialect, Text, identifier, join, parameter, quote_table_name
+from meshrt.sql.execute import cached_sql, first_row
+from meshrt.sql.fragment import identifier, join, parameter
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import Typed
@@ -73,8 +74,8 @@ def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Runni
 
     Example: Repo.get_by(pool, "beds", "crop", "kale")?.get("id")  # => "2"
     """
-    statement = (f"SELECT * FROM {quote_table_name(table)}", *by_column(field, value), " LIMIT 1")
-    return (yield from execute.first(me, pool, statement, "not found"))
+    sql = cached_sql(pool.dialect, dml.select_row, table, field)
+    return first_row((yield from pool.query(me, sql, [value])), "not found")
 
 
 @mesh("Repo.count", "(PoolHandle, Query) -> Result<Int, String>", suspends=True)
@@ -149,7 +150,11 @@ def insert(me: Process, pool: Pool, table: str, fields: Map) -> Running:
 
     Example: Repo.insert(pool, "beds", %{"crop" => "rice"})?.get("id")  # => "3"
     """
-    return (yield from _insert(me, pool, table, _values(fields), "insert"))
+    if not (entries := fields.ordered_entries()):
+        return Err("insert: no fields provided")
+    sql = cached_sql(pool.dialect, dml.insert_row, table, *entries)
+    result = yield from pool.query(me, sql, _parameters(pool, entries))
+    return first_row(result, "insert: no row returned")
 
 
 @mesh(
@@ -187,11 +192,11 @@ def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running
 
     Example: Repo.update(pool, "beds", 1, %{"crop" => "rice"})?.get("crop")  # => "rice"
     """
-    if not fields:
+    if not (entries := fields.ordered_entries()):
         return Err("update: no fields provided")
-    statement = dml.update(table, _values(fields), by_column("id", id))
-    missing = "update: no row returned (id not found)"
-    return (yield from execute.first(me, pool, statement, missing))
+    sql = cached_sql(pool.dialect, dml.update_row, table, *entries)
+    result = yield from pool.query(me, sql, [*_parameters(pool, entries), id])
+    return first_row(result, "update: no row returned (id not found)")
 
 
 @mesh(
@@ -209,7 +214,7 @@ def update_where(me: Process, pool: Pool, table: str, fields: Map, query: Query)
     Example: let leeks = Query.from("beds") |> Query.where(:crop, "leek")
              Repo.update_where(pool, "beds", %{"width" => 9}, leeks)?.get("width")  # => "9"
     """
-    return (yield from _update_where(me, pool, table, _values(fields), query, "update_where"))
+    return (yield from _update_where(me, pool, table, _values(pool, fields), query, "update_where"))
 
 
 @mesh(
@@ -265,9 +270,8 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 
     Example: Repo.delete(pool, "beds", 1)?.get("crop")  # => "leek"
     """
-    statement = (*dml.delete(table, by_column("id", id)), RETURNING)
-    missing = "delete: no row returned (id not found)"
-    return (yield from execute.first(me, pool, statement, missing))
+    result = yield from pool.query(me, cached_sql(pool.dialect, dml.delete_row, table), [id])
+    return first_row(result, "delete: no row returned (id not found)")
 
 
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
@@ -354,20 +358,26 @@ def _upsert(
         return Err(f"{name}: no conflict targets provided")
     if not new:
         return Err(f"{name}: no update fields provided")
-    statement = dml.insert_or_update(table, _values(fields), targets, new)
+    statement = dml.insert_or_update(table, _values(pool, fields), targets, new)
     return (yield from execute.first(me, pool, statement, f"{name}: no row returned"))
 
 
-def _values(fields: Map) -> dml.Fields:
-    return [(name, _stored(value)) for name, value in fields.pairs()]
+def _values(pool: Pool, fields: Map) -> dml.Fields:
+    entries = fields.ordered_entries()
+    return [*zip(entries, map(parameter, _parameters(pool, entries)), strict=True)]
 
 
-def _stored(value: str) -> Text:
+def _parameters(pool: Pool, entries: dict[str, str]) -> list[str]:
+    """Return the parameters that store the values of `entries`."""
+    values = entries.values()
+    return [*values] if pool.dialect == "sqlite" else [*map(_stored_in_postgresql, values)]
+
+
+def _stored_in_postgresql(value: str) -> str:
     if not isinstance(value, Typed) or value.type_name in ("DateTime", "DateTime[]"):
-        return parameter(value)
+        return value
     # PostgreSQL would round a Float for an integer or numeric column. It parses text exactly.
-    text = Typed(value, "String[]") if value.type_name in Typed.LISTS else str(value)
-    return (ByDialect(parameter(text), parameter(value)),)
+    return Typed(value, "String[]") if value.type_name in Typed.LISTS else str(value)
 
 
 def _expressions(fields: Map) -> dml.Fields:

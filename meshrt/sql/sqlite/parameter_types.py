@@ -75,6 +75,8 @@ def kind_of(value: object) -> Kind:
         return Kind.NUMBER if isinstance(value, int | float) else Kind.OTHER
     if value >= ":" and value[:3] not in _SPECIAL_STARTS:
         return Kind.TEXT
+    if value.isdigit() and value.isascii() and len(value) < 19 and value[0] != "0":
+        return Kind.INTEGER
     if value in BOOLEANS:
         return Kind.BOOLEAN
     number = as_number(value)

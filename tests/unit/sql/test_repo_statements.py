@@ -246,3 +246,22 @@ def test_failed_begin_releases_the_connection() -> None:
 def test_orm_panics_for_a_computed_negative_limit_or_offset(limit: int, offset: int) -> None:
     with pytest.raises(Panic, match="must not be negative, but is -1"):
         orm.select("t", [], [], [], limit, offset)
+
+
+def test_cached_sql_is_specific_to_its_dialect_table_and_columns() -> None:
+    recorded = []
+    for dialect in ("postgresql", "sqlite"):
+        pool: Any = RecordingPool(dialect=dialect)
+        for table, fields in (("t", row(a="1")), ("t", row(b="2")), ("u", row(a="3"))):
+            finished(repo.insert(None, pool, table, fields))
+        recorded += pool.recorded
+    assert recorded == [
+        (f'INSERT INTO "{table}" ("{name}") VALUES ({mark}1) RETURNING *', [text])
+        for mark in "$?"
+        for table, name, text in ("ta1", "tb2", "ua3")
+    ]
+
+
+def test_copy_of_a_query_has_every_clause() -> None:
+    copy = QUERY.with_changes(**{name: name for name in QUERY.__slots__}).with_changes()
+    assert [getattr(copy, name) for name in QUERY.__slots__] == [*QUERY.__slots__]
