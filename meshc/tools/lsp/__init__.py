@@ -2,6 +2,7 @@
 
 transport        reads and writes messages
 protocol         server capabilities and errors
+backlog          queues messages, and finds the obsolete requests
 positions        converts between offsets and LSP positions
 markup           sanitizes Markdown for the editor
 projects         open documents and their projects

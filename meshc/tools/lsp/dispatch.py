@@ -24,7 +24,7 @@ from meshc.tools.lsp.features.renaming import prepare_rename, rename
 from meshc.tools.lsp.features.semantic_tokens import semantic_tokens
 from meshc.tools.lsp.features.signature_help import signature_help
 from meshc.tools.lsp.projects import Projects, View
-from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, ResponseError
+from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, ResponseError, nested
 
 
 class Request:
@@ -36,9 +36,7 @@ class Request:
 
     def get(self, *path: str, of: type = dict) -> Any:
         """Return a nested parameter. Raises ResponseError if it is missing or not of type `of`."""
-        parameter: Any = self.params
-        for name in path:
-            parameter = parameter.get(name) if isinstance(parameter, dict) else None
+        parameter = nested(self.params, *path)
         if not isinstance(parameter, of):
             raise ResponseError(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
         return parameter

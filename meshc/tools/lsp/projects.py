@@ -2,6 +2,7 @@
 
 import os
 import sys
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import PureWindowsPath
 from urllib.parse import quote, unquote, urlsplit
@@ -83,10 +84,13 @@ class View:
 class Projects:
     """The open documents and their projects, which are loaded once and cached by root directory.
 
-    `encoding` is the negotiated position encoding.
+    `encoding` is the negotiated position encoding. Each workspace gets `checkpoint`.
     """
 
-    def __init__(self, encoding: str = UTF_16) -> None:
+    def __init__(
+        self, encoding: str = UTF_16, checkpoint: Callable[[], None] = lambda: None
+    ) -> None:
+        self._checkpoint = checkpoint
         self.encoding = encoding
         self.open: dict[str, Document] = {}
         self.node_info: LiveNodeInfo | None = None
@@ -152,6 +156,7 @@ class Projects:
             project = self._projects[key] = (
                 self._read(root) if root else self._standalone_project(path)
             )
+            project.workspace.checkpoint = self._checkpoint
             for document in self.open.values():
                 if document.path != path and self._key(document.path) == key:
                     relative = project.relative(document.path)

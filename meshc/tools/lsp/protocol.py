@@ -10,6 +10,7 @@ UNKNOWN_METHOD = -32601
 INVALID_PARAMS = -32602
 INTERNAL_ERROR = -32603
 CANCELLED = -32800
+CONTENT_MODIFIED = -32801
 REFUSED = -32803
 
 TOKEN_TYPES = (
@@ -24,6 +25,13 @@ class ResponseError(Exception):
     def __init__(self, message: str, code: int = REFUSED) -> None:
         super().__init__(message)
         self.code = code
+
+
+def nested(value: Any, *path: str) -> Any:
+    """Return the value at `path` in nested dicts, or None if it is missing."""
+    for name in path:
+        value = value.get(name) if isinstance(value, dict) else None
+    return value
 
 
 def capabilities(encoding: str) -> dict[str, Any]:

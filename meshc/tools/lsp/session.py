@@ -1,8 +1,8 @@
 """The main loop of the language server.
 
-The server processes incoming messages in batches. It applies document changes in order, drops
-cancelled requests before starting them, and handles the other requests against the newest text. It
-publishes diagnostics only when idle. This prevents a backlog of obsolete work.
+The server applies all document changes that have arrived, and then handles a request against the
+newest text. It does not start an obsolete request (see `backlog`), and abandons a running one at
+the next module. It publishes diagnostics only when idle.
 """
 
 import gc
@@ -12,14 +12,15 @@ import traceback
 from functools import cached_property
 from typing import Any
 
+from meshc.tools.lsp.backlog import Backlog
 from meshc.tools.lsp.protocol import (
-    CANCELLED,
     INTERNAL_ERROR,
     INVALID_PARAMS,
     INVALID_REQUEST,
     NOT_INITIALIZED,
     ResponseError,
     capabilities,
+    nested,
     watching,
 )
 from meshc.tools.lsp.transport import Message, Transport
@@ -44,13 +45,17 @@ class _Session:
 
     Attributes:
         backlog: Messages that have been received but not handled yet.
+        is_answering: Whether the handler of a request is running.
+        answered: The method, parameters and result of the last request, until the next
+            notification or idle time.
         dirty: Whether documents have changed since diagnostics were last published.
     """
 
     def __init__(self, transport: Transport) -> None:
         self.transport = transport
-        self.backlog: list[Message | None] = []
-        self.cancelled: set[Any] = set()
+        self.backlog = Backlog()
+        self.is_answering = False
+        self.answered: tuple[str, object, object] | None = None
         self.is_ready = False
         self.watches = False
         self.encoding = "utf-16"
@@ -62,28 +67,22 @@ class _Session:
     def run(self) -> int:
         """Run the main loop. Return 0 if the client sent `shutdown` before exiting, otherwise 1."""
         while True:
+            self.backlog.add(self.transport.waiting())
             if not self.backlog:
-                if not self.transport.has_more():
-                    self.on_idle()
-                self.take(self.transport.receive())
+                self.answered = None
+                self.on_idle()
+                self.backlog.add(self.transport.receive())
                 continue
-            message = self.backlog.pop(0)
-            if message is None or message.get("method") == "exit":
+            message = self.backlog.pop(changes_first=self.is_ready)
+            if message.get("method") == "exit":
                 return 0 if self.is_shut_down else 1
             self.handle(message)
-            self.take(self.transport.waiting())
 
-    def take(self, messages: list[Message | None]) -> None:
-        """Apply document changes and cancellations immediately, and queue all other messages."""
-        for message in messages:
-            method = message.get("method", "") if message is not None else ""
-            if message is not None and method == "$/cancelRequest":
-                params = message.get("params")
-                self.cancelled.add(params.get("id") if isinstance(params, dict) else None)
-            elif message is not None and self.is_ready and method in _CHANGES:
-                self.handle_notification(message)
-            else:
-                self.backlog.append(message)
+    def checkpoint(self) -> None:
+        """Raise ResponseError if the running request has become obsolete."""
+        if self.is_answering:
+            self.backlog.add(self.transport.waiting())
+            self.backlog.raise_if_obsolete()
 
     def on_idle(self) -> None:
         """Do idle-time work: publish diagnostics and collect garbage."""
@@ -105,9 +104,7 @@ class _Session:
             return
         number = message["id"]
         try:
-            if number in self.cancelled:
-                self.cancelled.discard(number)
-                raise ResponseError("cancelled", CANCELLED)
+            self.backlog.raise_if_obsolete()
             self.transport.send(
                 {"id": number, "result": self.handle_request(method, message.get("params"))}
             )
@@ -121,6 +118,7 @@ class _Session:
 
     def handle_notification(self, message: Message) -> None:
         """Handle a notification. Errors are logged, because notifications have no response."""
+        self.answered = None
         try:
             self.notice(str(message.get("method")), message.get("params"))
         except ResponseError as rejected:
@@ -138,15 +136,21 @@ class _Session:
         if method == "shutdown":
             self.is_shut_down = True
             return None
-        return dispatch_request(self.projects, method, params)
+        if self.answered is None or self.answered[:2] != (method, params):
+            self.is_answering = True
+            try:
+                self.answered = method, params, dispatch_request(self.projects, method, params)
+            finally:
+                self.is_answering = False
+        return self.answered[2]
 
     def initialize(self, params: Any) -> Any:
         """Handle `initialize` without importing the compiler, so that the response is fast."""
         can = _part(params, "capabilities") if isinstance(params, dict) and params else {}
-        if "utf-8" in (_inside(can, "general", "positionEncodings") or ()):
+        if "utf-8" in (nested(can, "general", "positionEncodings") or ()):
             self.encoding = "utf-8"
         self.watches = bool(
-            _inside(can, "workspace", "didChangeWatchedFiles", "dynamicRegistration")
+            nested(can, "workspace", "didChangeWatchedFiles", "dynamicRegistration")
         )
         result = capabilities(self.encoding)
         self.is_ready = True
@@ -161,7 +165,7 @@ class _Session:
         """
         assert dispatch
         load_library()
-        projects = Projects(self.encoding)
+        projects = Projects(self.encoding, self.checkpoint)
         gc.collect()
         gc.freeze()
         gc.disable()
@@ -196,8 +200,8 @@ class _Session:
         elif method == "workspace/didChangeWatchedFiles":
             projects.reload()
         elif method == "workspace/didChangeConfiguration":
-            settings = _inside(params, "settings", "mesh")
-            projects.configure_node(_inside(settings, "node"), _inside(settings, "cookieFile"))
+            settings = nested(params, "settings", "mesh")
+            projects.configure_node(nested(settings, "node"), nested(settings, "cookieFile"))
             return
         else:
             return
@@ -266,16 +270,6 @@ class _Session:
         if self.sent.get(document.uri) != text:
             self.sent[document.uri] = text
             self.transport.send({"method": "textDocument/publishDiagnostics", "params": params})
-
-
-_CHANGES = frozenset(f"textDocument/{name}" for name in ("didOpen", "didChange", "didClose"))
-
-
-def _inside(value: Any, *path: str) -> Any:
-    """Return the value at `path` in nested dicts, or None if it is missing."""
-    for name in path:
-        value = value.get(name) if isinstance(value, dict) else None
-    return value
 
 
 def _part(params: Any, name: str) -> dict[str, Any]:

@@ -8,7 +8,8 @@ to the last byte of the diagnostics from `meshc lsp`.
 
 The edits are repeated in a module that five other open modules import, including an edit to the
 signature of a function that they call. The benchmark also measures requests sent directly after a
-keystroke, the server's startup time and its memory growth.
+keystroke, a hover behind cancelled requests in a large project, the server's startup time and its
+memory growth.
 """
 
 import argparse
@@ -17,13 +18,16 @@ import statistics
 import sys
 import tempfile
 from pathlib import Path
-from time import perf_counter
+from time import perf_counter, sleep
 
 from scripts.benchmarks.check import program
 from scripts.benchmarks.editor.server import Document, Server
 
 LINES = 1_000
 MODULES = 6
+LARGE_PROJECT = 30
+"""The number of modules in the large project."""
+CANCELLED = 40
 EDITS = 1_000
 GOAL = 50
 """The goal for the diagnostics of a single module after a keystroke, in milliseconds."""
@@ -67,12 +71,12 @@ def type_in(server: Server, document: Document, part: int, where: tuple[str, str
     return found
 
 
-def project(folder: Path) -> list[Document]:
+def project(folder: Path, modules: int) -> list[Document]:
     """Write a project in which every module calls the first one, and return its documents."""
     shared = program(LINES).replace("fn ", "pub fn ").replace("pub fn main() do", "pub fn all() do")
     shared = shared.replace("(pub fn ", "(fn ").replace(", pub fn ", ", fn ")
     (folder / "shared.mpl").write_text(shared)
-    names = ["main", *(f"other{number}" for number in range(2, MODULES))]
+    names = ["main", *(f"other{number}" for number in range(2, modules))]
     for name in names:
         text = f"import Shared\n\n{program(LINES)}\npub fn own(text) = Shared.parse2(text)\n"
         if name != "main":
@@ -106,6 +110,37 @@ def request_latencies(server: Server, document: Document, rounds: int) -> dict[s
             server.request(f"textDocument/{name}", where)
             times.append((perf_counter() - started) * 1000)
             server.change(document, start, start + 1, "")
+    return found
+
+
+def hover_behind_cancelled(folder: Path, rounds: int) -> list[float]:
+    """Return the latencies, in milliseconds, of a hover that follows cancelled requests.
+
+    A keystroke precedes the requests. They are of the kinds that read the whole project, and the
+    first has started when the client cancels them.
+    """
+    (folder / "mesh.toml").write_text('[package]\nname = "large"\nversion = "0.1.0"\n')
+    server, document = Server(), project(folder, LARGE_PROJECT)[0]
+    server.open(document)
+    edit = offset_after(document.text, 2, "Ok(value * 2")
+    where = {
+        "textDocument": {"uri": document.uri},
+        "position": document.position(document.text.index("parse2")),
+    }
+    params = {**where, "query": "parse", "newName": "read"}
+    methods = ("textDocument/references", "workspace/symbol", "textDocument/rename")
+    found = []
+    for method in methods * rounds:
+        server.change(document, edit, edit, "0")
+        numbers = [server.start_request(method, params) for _ in range(CANCELLED)]
+        sleep(0.05)
+        started = perf_counter()
+        for number in numbers:
+            server.send("$/cancelRequest", {"id": number})
+        server.request("textDocument/hover", where)
+        found.append((perf_counter() - started) * 1000)
+        server.change(document, edit, edit + 1, "")
+    server.close()
     return found
 
 
@@ -149,7 +184,7 @@ def main(arguments: list[str]) -> int:
         server.close()
 
     with tempfile.TemporaryDirectory() as folder:
-        documents = project(Path(folder))
+        documents = project(Path(folder), MODULES)
         several = Server()
         for document in documents:
             several.open(document)
@@ -157,6 +192,10 @@ def main(arguments: list[str]) -> int:
             taken = type_in(several, documents[0], 2, where)
             row(f"{name}, {MODULES} modules"[:34], [each for each, _ in taken])
         several.close()
+
+    with tempfile.TemporaryDirectory() as folder:
+        behind = hover_behind_cancelled(Path(folder), options.rounds)
+    latencies[f"hover behind {CANCELLED} cancelled requests"] = behind
 
     print(f"\n{'keystroke to response, ms':34}")
     for name, found_answers in latencies.items():

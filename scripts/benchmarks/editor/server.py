@@ -78,12 +78,17 @@ class Server:
 
     def request(self, method: str, params: Any) -> Any:
         """Send a request and return its result."""
-        self.requests += 1
-        self.send(method, params, id=self.requests)
+        number = self.start_request(method, params)
         while True:
             message = self.receive()
-            if message.get("id") == self.requests:
+            if message.get("id") == number:
                 return message["result"]
+
+    def start_request(self, method: str, params: Any) -> int:
+        """Send a request and return its ID, without waiting."""
+        self.requests += 1
+        self.send(method, params, id=self.requests)
+        return self.requests
 
     def diagnostics(self, document: Document) -> list[Any]:
         """Wait for the diagnostics of the document's latest version and return them."""

@@ -100,20 +100,19 @@ def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
 def workspace_symbols(projects: Projects, project: Project, query: str) -> list[dict[str, Any]]:
     """Return the project's definitions whose names contain `query`, ignoring case."""
     symbols = []
-    for analysis in project.workspace.analyses().values():
-        for name in analysis.names.occurrences:
-            symbol = name.symbol
-            if name.role != DEFINITION or symbol.is_local or symbol.kind not in _KINDS:
-                continue
-            if query.lower() in symbol.name.lower():
-                symbols.append(
-                    {
-                        "name": analysis.source.text[slice(*name.span)],
-                        "kind": _KINDS[symbol.kind],
-                        "location": projects.location(analysis.source, name.span),
-                        "containerName": symbol.owner or symbol.module,
-                    }
-                )
+    for analysis, name in project.workspace.all_occurrences():
+        symbol = name.symbol
+        if name.role != DEFINITION or symbol.is_local or symbol.kind not in _KINDS:
+            continue
+        if query.lower() in symbol.name.lower():
+            symbols.append(
+                {
+                    "name": analysis.source.text[slice(*name.span)],
+                    "kind": _KINDS[symbol.kind],
+                    "location": projects.location(analysis.source, name.span),
+                    "containerName": symbol.owner or symbol.module,
+                }
+            )
     return symbols
 
 
