@@ -5,19 +5,22 @@
 It also shows how checking time scales with program length, and what a build of a large project
 costs after a one-line edit, a new file or a new impl. The generated programs consist of
 functions, clauses, sum types, closures, pipes and `case` expressions of realistic size. Each
-command runs in its own OS process. The results are median CPU times.
+command runs in its own OS process. The results are median CPU times, except for the last rows:
+the wall-clock times of a cold build on all cores, and of the first `meshc test` after it.
 """
 
 import argparse
 import os
 import platform
+import shutil
 import statistics
 import sys
 import tempfile
 from pathlib import Path
 from uuid import uuid4
 
-from scripts.benchmarks.command import seconds
+from scripts.benchmarks.command import ROOT, seconds
+from scripts.benchmarks.edit_loop import elapsed
 
 GOAL_SECONDS = 0.7
 GOAL_UNCHANGED = 0.06
@@ -97,6 +100,7 @@ pub fn offset() -> Int = 0
 """
 _DISPLAY = '\nimpl Display for {} do\n  fn to_string(self) -> String = "text"\nend\n'
 _SIZED = "\nimpl Sized for {} do\n  fn size(self) -> Int = 1\nend\n"
+_TEST = 'import Part0\n\ntest "offset" do\n  assert_eq(Part0.offset(), 0)\nend\n'
 _LEAF = f"part{PROJECT_LINES // MODULE_LINES - 1}"
 
 # The text that each edit appends, by module. Each edit applies to the result of the previous one.
@@ -137,6 +141,24 @@ def write_project(root: Path) -> None:
     (root / "main.mpl").write_text(f"{imports}\nfn main() do\n{calls}end\n")
 
 
+def first_times(meshc: list[str]) -> dict[str, float]:
+    """Return the wall-clock seconds of the first build and test of a project, for `meshc`.
+
+    A test always uses processes, so it can share only the code of a program that does too.
+    """
+    with tempfile.TemporaryDirectory() as folder:
+        project = Path(folder) / "project"
+        write_project(project)
+        (project / "part.test.mpl").write_text(_TEST)
+        build, test = [*meshc, "build", "."], [*meshc, "test"]
+        times = {"cold build": elapsed(build, project), "first test": elapsed(test, project)}
+        shutil.rmtree(project / ".cache")
+        entry = project / "main.mpl"
+        entry.write_text(entry.read_text().replace("do\n", "do\n  Timer.sleep(1)\n"))
+        elapsed(build, project)
+        return times | {"first test, program with processes": elapsed(test, project)}
+
+
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
@@ -166,6 +188,9 @@ def main(arguments: list[str]) -> int:
     print(f"building {PROJECT_LINES:,} lines: {cold:.3f} s")
     for edit, edited in builds.items():
         print(f"after {edit}: {edited:.3f} s, {edited / cold:.0%} of that")
+    meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py")]
+    for name, time in first_times(meshc).items():
+        print(f"{name}, wall-clock time: {time:.3f} s")
     return 0
 
 
