@@ -20,8 +20,8 @@ from meshc.manifest.graph import manifest_in
 from meshc.manifest.installed import package_directories
 from meshc.source_directories import canonical, source_entries
 
-SECONDS = 0.3
-"""The shortest polling interval."""
+_MIN_SECONDS: Final = 0.03
+_USUAL_SECONDS: Final = 0.3
 
 WAITING: Final = "Waiting for changes; press Ctrl-C to stop."
 
@@ -56,7 +56,7 @@ class FileWatcher:
             if edits and edits == last:
                 break
             last = edits
-            pause(SECONDS / 3 if edits else max(SECONDS, 5 * (process_time() - started)))
+            pause(_MIN_SECONDS if edits else polling_interval(process_time() - started))
         self._files = files
         _drop_bytecode(edits)
         self._report("")
@@ -119,6 +119,14 @@ class FileWatcher:
             data = Path(path).read_bytes()
             file = _File(stamp, data, frozenset(re.findall(r"\w+", data.decode(errors="replace"))))
         return file
+
+
+def polling_interval(scan_seconds: float) -> float:
+    """Return the seconds between two scans that each take `scan_seconds` of CPU time.
+
+    Polling takes about 2 % of a core. Where that would delay a rebuild, it takes up to 17 %.
+    """
+    return max(_MIN_SECONDS, min(50 * scan_seconds, _USUAL_SECONDS), 5 * scan_seconds)
 
 
 def _drop_bytecode(paths: Iterable[str]) -> None:

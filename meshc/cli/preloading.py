@@ -5,6 +5,12 @@ import gc
 import sys
 from importlib import import_module
 
+COMPILER = "meshc.cli.compile", "meshc.syntax.parser"
+"""The modules that import most of the compiler."""
+
+SCHEDULER = "meshrt.program.startup", "meshrt.process.lifecycle"
+"""The modules that import Trio and most of the runtime of a program with processes."""
+
 
 def preload(*names: str) -> None:
     """Import modules, and exclude all objects that exist afterwards from garbage collection.

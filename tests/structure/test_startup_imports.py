@@ -103,6 +103,14 @@ def test_run_after_an_edit_imports_only_the_library_files_that_it_uses(tmp_path:
 
 
 @pytest.mark.slow
+def test_runner_imports_the_scheduler_once_for_all_test_files(tmp_path: Path) -> None:
+    (tmp_path / "a.test.mpl").write_text('test "a" do\n  assert(true)\nend\n')
+    code = "import sys; from meshc.cli import main; main(['test']); sys.modules['trio']"
+    environment = {**os.environ, "PYTHONPATH": str(ROOT)}
+    subprocess.run([sys.executable, "-c", code], cwd=tmp_path, env=environment, check=True)
+
+
+@pytest.mark.slow
 def test_local_repl_imports_neither_the_transport_nor_the_tools_of_the_editor() -> None:
     code = "import sys, meshc.cli.commands.repl; print(*sys.modules)"
     done = subprocess.run(

@@ -20,7 +20,7 @@ from meshc.reporting.reporter import Reporter
 lazy from meshc.build.incremental import check_program
 lazy from meshc.build.pipeline import CompilationFailed
 lazy from meshc.cli.file_watcher import WAITING, FileWatcher
-lazy from meshc.cli.preloading import preload, stop_collecting
+lazy from meshc.cli.preloading import COMPILER, preload, stop_collecting
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.syntax.soft_keywords import is_test_file
 lazy from meshc.tools.ide.call_deadlocks import call_cycle_hints
@@ -89,6 +89,8 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
         gc.collect()
         reporter.status("")
         reporter.status(WAITING if status else f"No errors. {WAITING}")
+        # The result may have come from the cache.
+        preload(*COMPILER)
         watcher.wait()
         reporter = Reporter(no_color=no_color)
 
@@ -98,7 +100,7 @@ def _findings(
 ) -> tuple[list[Diagnostic], str | None]:
     """Return the diagnostics of all files, and a project-level error message or None."""
     stop_collecting()
-    preload("meshc.build.incremental")
+    preload(*COMPILER)
     diagnostics = [*manifest_warnings(inputs)]
     cached = None if hints or python else _with_cached_modules(inputs, needs_main)
     if cached is not None:

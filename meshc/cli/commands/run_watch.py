@@ -19,6 +19,7 @@ from meshc.build.program import Program
 from meshc.cli.commands.run import load_program, start_program
 from meshc.cli.commands.run_preflight import preflight
 from meshc.cli.file_watcher import WAITING, FileWatcher
+from meshc.cli.preloading import COMPILER, SCHEDULER, preload
 from meshc.reporting.reporter import Reporter
 from meshrt.system import restart_signal
 from meshrt.system.lifeline import kill_group_at_eof
@@ -91,11 +92,16 @@ class Restarter:
         while True:
             program = load_program(options.path, no_color=options.no_color, disabled=self._disabled)
             gc.collect()
+            if program is not None and program.uses_processes:
+                # Each fork would otherwise import these modules again.
+                preload(*SCHEDULER)
             if program is not None and self._may_replace(program):
                 self._restart(program)
             else:
                 kept = "The previous program keeps running. " if self._running else ""
                 self._reporter.status(kept + WAITING)
+            # The program may have come from the cache.
+            preload(*COMPILER)
             self._watcher.wait(self._pause)
 
     def _may_replace(self, program: Program) -> bool:
@@ -150,7 +156,7 @@ class Restarter:
             elif monotonic() > progress_due:
                 progress_due = monotonic() + _PROGRESS_SECONDS
                 self._reporter.status(f"Waiting up to {left:.0f} s for the {activity}.")
-            sleep(0.02)
+            sleep(0.005)
         if monotonic() > deadline and status == -signal.SIGKILL:
             self._reporter.status(f"The {activity} timed out after {seconds:.0f} s.")
         return status

@@ -5,6 +5,7 @@ from random import Random
 from tempfile import TemporaryDirectory
 from time import monotonic
 
+from meshc.cli.preloading import SCHEDULER, preload
 from meshc.discovery import ProjectError
 from meshc.reporting.reporter import Reporter
 from meshc.tools.testing.console import write_stdout
@@ -73,7 +74,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
     if options.failed:
         files = [file for file in files if os.path.abspath(file) in run.failed]
     if changed is not None:
-        depends = depending(project, changed)
+        depends = depending(project, changed, run.modules)
         files = [f for f in files if ENTIRE_FILE in run.failed_in(f) or depends(f)]
     # Run previously failed files first. The sort is stable.
     files.sort(key=lambda file: not run.failed_in(file))
@@ -104,6 +105,8 @@ def _forget_snapshots(path: str | None, reporter: Reporter) -> None:
 def _run_files(run: Runner, files: list[str], mismatches: list[FileResult], started: float) -> int:
     """Run the files, report them after the `mismatches`, and return the exit status."""
     options, reporter = run.options, run.reporter
+    # The fork for each file would otherwise import these modules again.
+    preload(*SCHEDULER, "meshrt.std.test")
     if options.jobs > 1 and len(files) > 1:
         run.prepare(files[0])
         run.parallel_files = min(options.jobs, len(files))

@@ -3,21 +3,24 @@
 import os
 from collections.abc import Callable
 
+from meshc.build.incremental import cached_outlines
+from meshc.build.module_store import ModuleStore
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
-from meshc.modules.project import Parsed, imported_modules
+from meshc.modules.project import imported_modules
 from meshc.source_directories import canonical
 from meshc.tools.testing.targets import program_of
 
 
-def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
+def depending(project: Inputs, changed: set[str], store: ModuleStore) -> Callable[[str], bool]:
     """Return a predicate for whether a test file is affected by the changed files.
 
     A test file depends on itself, its transitive imports, the manifest, all Python files and all
     deleted files, which it may have imported. With `Sim.build`, it depends on every file.
+    Only the modules that are not in `store` are parsed.
     """
-    parsed: Parsed = {}
+    parsed = cached_outlines(project, store)
 
     def depends(file: str) -> bool:
         if not all(path.endswith(".mpl") and os.path.exists(path) for path in changed):

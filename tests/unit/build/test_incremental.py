@@ -16,10 +16,13 @@ from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.summaries import Links, Reader, Writer, without_tables
 from meshc.cache_directory import cache_directory
-from meshc.discovery import discover
+from meshc.discovery import InputFile, discover
+from meshc.modules import project
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.source import Source
+from meshc.source_directories import canonical
 from meshc.tools.testing.targets import program_of, project_modules, select
+from meshc.tools.testing.watch import depending
 from meshc.types.constraints.solver import Context
 from meshc.types.typed import TypedModule
 from tests.support import forking
@@ -519,3 +522,24 @@ def test_commands_share_modules_however_they_spell_the_path(
     functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
     paths = {warning.source.path, code.co_filename, *(f.co_filename for f in functions)}
     assert paths == {str(tmp_path / "base.mpl")}
+
+
+def test_watcher_finds_the_affected_tests_without_parsing_cached_modules(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name, text in (SOURCES | {"a.test": "import Left\n"}).items():
+        (tmp_path / f"{name}.mpl").write_text(text)
+    Build(discover(str(tmp_path)), ModuleStore()).check()
+    parsed: list[str] = []
+
+    def parse_module(file: InputFile, is_entry: bool, is_single: bool) -> object:
+        parsed.append(file.relative)
+        return original(file, is_entry, is_single)
+
+    original = project.parse_module
+    monkeypatch.setattr(project, "parse_module", parse_module)
+    modules, test = project_modules(str(tmp_path)), str(tmp_path / "a.test.mpl")
+    for name, is_affected in ("base", True), ("right", False):
+        changed = {canonical(str(tmp_path / f"{name}.mpl"))}
+        assert depending(modules, changed, ModuleStore())(test) == is_affected
+    assert set(parsed) == {"a.test.mpl"}

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from meshc.build.module_store import ModuleStore
 from meshc.discovery import InputFile
 from meshc.source_directories import canonical
 from meshc.tools.testing import results
@@ -166,7 +167,9 @@ def test_watch_reruns_a_test_whose_program_has_changed(
     tmp_path: Path, text: str, changed: str
 ) -> None:
     write_files(tmp_path, MAIN | {"x.test.mpl": text})
-    depends = depending(project_modules(str(tmp_path)), {canonical(str(tmp_path / changed))})
+    depends = depending(
+        project_modules(str(tmp_path)), {canonical(str(tmp_path / changed))}, ModuleStore()
+    )
     assert depends(str(tmp_path / "x.test.mpl"))
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from meshc.cli.file_watcher import FileWatcher
+from meshc.cli.file_watcher import FileWatcher, polling_interval
 from tests.support.free_ports import consecutive_ports
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
@@ -76,6 +76,13 @@ def test_watcher_skips_environments_and_unrelated_directories(tmp_path: Path) ->
     (tmp_path / "far/link").symlink_to(tmp_path)
     assert watched(tmp_path / "app", tmp_path) == expected
     assert watched(tmp_path / "app/main.mpl", tmp_path) == expected[1:]
+
+
+@pytest.mark.parametrize(
+    ("scan", "interval"), [(0, 0.03), (0.002, 0.1), (0.02, 0.3), (1, 5)], ids=str
+)
+def test_polling_slows_down_with_the_cost_of_a_scan(scan: float, interval: float) -> None:
+    assert polling_interval(scan) == pytest.approx(interval)
 
 
 def test_burst_of_edits_is_one_change_and_drops_stale_bytecode(tmp_path: Path) -> None:
