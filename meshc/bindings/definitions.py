@@ -280,7 +280,6 @@ class Definitions:
         routine = FunctionBuilder(module, name, fields, first="cls")
         if isinstance(info, StructInfo):
             routine.optional = set(map(slot_name, info.defaults))
-        body = f"return {routine.first}.mesh_create({', '.join(routine.argument_names)})"
         special = routine.exchange.special_descriptor
         types = field_descriptors(module, info.variables, [t for _, t in fields], special)
         lines = [
@@ -289,7 +288,8 @@ class Definitions:
             f"mesh_types = {ast.unparse(Renaming(self.hidden).visit(ast.parse(types)))}",
             f"__match_args__ = {tuple(field for field, _ in fields)!r}",
             *(f"{field}: {self._field_hint(type_)}" for field, type_ in fields),
-            ast.unparse(routine.definition("__new__", name, body, self.hidden)),
+            # The runtime generates the body, in `meshrt.python.conversion.record_code`.
+            ast.unparse(routine.definition("__new__", name, "...", self.hidden)),
         ]
         return self._named_class(f"{name}({module.runtime(MARSHALLING, 'Record')})", lines)
 

@@ -19,7 +19,7 @@ from meshc.cli import main
 from meshrt.cluster.terms.codec import DISUSED_FIELDS
 from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, send
 from meshrt.python.conversion.bound_classes import binding_of
-from meshrt.python.conversion.class_fields import fields_of_class, instantiate, other_data_of
+from meshrt.python.conversion.class_fields import creator_of, fields_of_class, other_data_of
 from meshrt.python.conversion.marshalling import to_mesh, to_python
 from meshrt.values import NONE, Panic, Some
 from meshrt.values.unknown_fields import ExtendedConstructor
@@ -94,7 +94,7 @@ def test_validation_must_not_change_a_value_twice() -> None:
     def create(validate: Any, value: object) -> Any:
         members = {"__post_init__": lambda self: setattr(self, "value", validate(self.value))}
         cls = make_dataclass("Price", ["value"], namespace=members)
-        return instantiate(cls, fields_of_class(cls) or {}, {"value": value}).value
+        return creator_of(cls, fields_of_class(cls) or {})({"value": value}).value
 
     assert create(abs, -5) == 5 and str(create(lambda value: value + 0, float("nan"))) == "nan"
     with pytest.raises(ValueError, match="each validation changes `value` again"):
@@ -112,7 +112,7 @@ def test_pydantic_state_is_not_changed_silently() -> None:
     assert other_data_of(Mail()) == {"data": b"", "_token": "anonymous"}
     cls = pydantic.create_model("Attachment", data=(pydantic.Base64Bytes, ...))
     with pytest.raises(ValueError, match="each validation changes `data` again"):
-        instantiate(cls, fields_of_class(cls) or {}, {"data": b"WVdKag=="})
+        creator_of(cls, fields_of_class(cls) or {})({"data": b"WVdKag=="})
 
 
 def test_mapping_is_not_converted_to_a_list_of_its_keys() -> None:
@@ -231,7 +231,7 @@ def test_binding_changes_no_stored_name_digest_or_schema() -> None:
 )
 def test_indirect_annotation_restores_its_class(hint: Any, expected: object) -> None:
     cls = make_dataclass("Record", [("items", list[hint])])
-    [item] = instantiate(cls, fields_of_class(cls) or {}, {"items": [str(expected)]}).items
+    [item] = creator_of(cls, fields_of_class(cls) or {})({"items": [str(expected)]}).items
     assert (type(item), item) == (type(expected), expected)
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from meshc.tools.python_signatures.inspector_client import run_query
-from meshrt.python.conversion.class_fields import fields_of_class, instantiate, other_data_of
+from meshrt.python.conversion.class_fields import creator_of, fields_of_class, other_data_of
 from meshrt.python.conversion.snapshots import Snapshot, has_changed
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
@@ -93,7 +93,7 @@ def test_frozendict_is_declared_as_a_map_and_is_no_list(tmp_path: Path) -> None:
 )
 def test_field_gets_the_frozendict_that_it_declares(hint, item) -> None:
     cls = make_dataclass("Routes", [("methods", hint)])
-    methods = instantiate(cls, fields_of_class(cls), {"methods": {"/": "GET"}}).methods
+    methods = creator_of(cls, fields_of_class(cls))({"methods": {"/": "GET"}}).methods
     assert (type(methods), type(methods["/"])) == (frozendict, type(item))
 
 

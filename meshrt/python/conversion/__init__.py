@@ -4,6 +4,7 @@ convert, marshalling  conversion of simple values, and of nested values and reco
 timeouts              timeouts in milliseconds or as a `timedelta`
 pid_handle            thread-safe pids for Python code
 classes               structs and variants as Python classes
+record_code           the generated functions that create records
 immutability          read-only fields of structs and variants
 pydantic_schema       pydantic integration
 bound_classes         structs that are bound to Python classes

@@ -6,6 +6,7 @@ no class.
 """
 
 import sys
+lazy from collections.abc import Sequence
 lazy from typing import Any
 
 from meshrt.python.conversion.convert import DICTS, wrong
@@ -15,10 +16,11 @@ from meshrt.python.imports.name_lookup import declared_class
 from meshrt.values import TYPES, Panic, Some
 lazy from meshrt.python.conversion.class_fields import (
     can_be_unset,
+    creator_of,
     fields_of_class,
-    instantiate,
     is_unset,
     other_data_of,
+    reader_of,
     values_of,
 )
 
@@ -64,7 +66,7 @@ class DataBinding:
         self.struct = struct
         self.cls = declared_class(struct.mesh_bound_class, struct.__module__)
 
-    def create(self, _original: Any, values: list[Any]) -> Any:
+    def create(self, _original: Any, values: Sequence[Any]) -> Any:
         instance = self._apply("decode", values[0], self.cls)
         DECODED_CLASSES.add(type(instance))
         return instance
@@ -128,9 +130,12 @@ class Binding:
                     self.unset_if_none[name] = True
                 case ("Option", item) | (int() as item) if fields[name].default is None:
                     self.unset_if_none[name] = item == "Json"
+        self._create = creator_of(self.cls, fields)
+        # A struct that lacks a field of the class may always lose a value.
+        self._read_all = reader_of(self.cls, self.names) if len(fields) == len(self.names) else None
         BOUND_ATTRIBUTES[self.cls] = list(fields)
 
-    def create(self, original: Any, values: list[Any]) -> Any:
+    def create(self, original: Any, values: Sequence[Any]) -> Any:
         """Return an instance for the struct `original`, whose converted fields are `values`."""
         instance = self._instantiate(values)
         if original.mesh_constructor is not self.struct:
@@ -146,7 +151,7 @@ class Binding:
         entry = self.extended.get(id(instance))
         return self.struct if entry is None else entry[1]
 
-    def _instantiate(self, values: list[Any]) -> Any:
+    def _instantiate(self, values: Sequence[Any]) -> Any:
         named = dict(zip(self.names, values, strict=True))
         for name in self.unset_if_none:
             if named[name] is None:
@@ -154,7 +159,7 @@ class Binding:
             elif named[name].__class__ is Some:
                 named[name] = named[name]._0
         try:
-            return instantiate(self.cls, self.fields, named)
+            return self._create(named)
         except RecursionError:
             raise
         except Exception as failure:
@@ -165,6 +170,15 @@ class Binding:
 
         Raises `Mismatch` if a field is missing, or if the struct would lose a value.
         """
+        if self._read_all is None or (values := self._read_all(instance)) is None:
+            return self._checked_fields_of(instance)
+        for name in self.unset_if_none:
+            at = self.names.index(name)
+            values[at] = self._option_of(instance, name, values[at])
+        return values
+
+    def _checked_fields_of(self, instance: Any) -> list[Any]:
+        """Return `fields_of` a value whose data differs from the fields of the struct."""
         struct = self.struct
         if isinstance(instance, DICTS):
             rest = dict(instance)

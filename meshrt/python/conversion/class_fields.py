@@ -2,6 +2,7 @@
 
 import dataclasses
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from datetime import date
 from decimal import Decimal
@@ -23,6 +24,7 @@ from typing import (
 )
 from uuid import UUID
 
+_MODEL_DATA = ("__pydantic_extra__", "__pydantic_private__")
 _COLLECTIONS = (list, tuple, dict, frozendict, set, frozenset)
 _DATA_CLASSES = (int, float, str, bytes, date, Decimal, UUID, Enum, *_COLLECTIONS)
 
@@ -154,6 +156,33 @@ def values_of(instance: Any) -> dict[str, Any]:
     return values | (getattr(instance, "__pydantic_extra__", None) or {})
 
 
+def reader_of(cls: Any, names: list[str]) -> Callable[[Any], list[Any] | None]:
+    """Return a function from an instance of exactly `cls` to the values of all its fields `names`.
+
+    The function returns None if the instance has any other attribute or key, or lacks a field.
+    """
+    expected = set(names)
+    is_dict, is_model = issubclass(cls, dict), hasattr(cls, "__pydantic_validator__")
+    # An instance of a `TypedDict` is a plain dict.
+    exact = dict if is_dict else cls
+
+    def read(instance: Any) -> list[Any] | None:
+        if type(instance) is not exact:
+            return None
+        if is_dict:
+            return [instance[name] for name in names] if instance.keys() == expected else None
+        if not expected.issuperset(getattr(instance, "__dict__", ())) or (
+            is_model and any(getattr(instance, name, None) for name in _MODEL_DATA)
+        ):
+            return None
+        try:
+            return [getattr(instance, name) for name in names]
+        except AttributeError:
+            return None
+
+    return read
+
+
 def other_data_of(instance: Any) -> dict[str, Any]:
     """Return the public attributes and the declared private ones, if they hold plain data.
 
@@ -172,26 +201,32 @@ def _is_cache(cls: type, name: str) -> bool:
     return hasattr(getattr(cls, name, None), "__get__")
 
 
-def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
-    """Create an instance from the values of its fields. Raises what the class's validation does.
+def creator_of(cls: Any, fields: dict[str, ClassField]) -> Callable[[dict[str, Any]], Any]:
+    """Return a function that creates an instance from a dict of its fields, which it may change.
 
-    Raises ValueError if a second validation would change a field again, because a value that came
-    from Python has already had its first.
+    The function raises what the class's validation does. It raises ValueError if a second
+    validation would change a field again, because a value from Python has already had its first.
     """
-    for name, value in values.items():
-        if (hint := fields[name].hint) is not None:
-            values[name] = _adapt(value, hint)
-    if issubclass(cls, dict):
-        return values
-    instance = _construct(cls, fields, values)
-    if _changed_field(instance, values):
-        once = {name: getattr(instance, name) for name in values}
-        if name := _changed_field(_construct(cls, fields, once), once):
-            raise ValueError(
-                f"each validation changes `{name}` again. Make the validation idempotent, or "
-                "declare the class as an opaque `type`"
-            )
-    return instance
+    hints = [(name, field.hint) for name, field in fields.items() if field.hint is not None]
+    construct = None if issubclass(cls, dict) else _constructor_of(cls, fields)
+
+    def create(values: dict[str, Any]) -> Any:
+        for name, hint in hints:
+            if name in values:
+                values[name] = _adapt(values[name], hint)
+        if construct is None:
+            return values
+        instance = construct(values)
+        if _changed_field(instance, values):
+            once = {name: getattr(instance, name) for name in values}
+            if name := _changed_field(construct(once), once):
+                raise ValueError(
+                    f"each validation changes `{name}` again. Make the validation idempotent, or "
+                    "declare the class as an opaque `type`"
+                )
+        return instance
+
+    return create
 
 
 def _changed_field(instance: Any, values: dict[str, Any]) -> str:
@@ -203,17 +238,23 @@ def _changed_field(instance: Any, values: dict[str, Any]) -> str:
     return ""
 
 
-def _construct(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
+def _constructor_of(cls: Any, fields: dict[str, ClassField]) -> Callable[[dict[str, Any]], Any]:
     if hasattr(cls, "model_fields") and (
         not cls.model_config.get("validate_by_alias", True)
         or any(not isinstance(f.validation_alias, str | None) for f in cls.model_fields.values())
     ):
-        return cls.model_validate(values, by_alias=False, by_name=True)
-    instance = cls(**{key: values[name] for name in values if (key := fields[name].parameter)})
-    for name, value in values.items():
-        if fields[name].parameter is None:
-            object.__setattr__(instance, name, value)
-    return instance
+        return lambda values: cls.model_validate(values, by_alias=False, by_name=True)
+    if all(field.parameter == name for name, field in fields.items()):
+        return lambda values: cls(**values)
+
+    def construct(values: dict[str, Any]) -> Any:
+        instance = cls(**{key: values[name] for name in values if (key := fields[name].parameter)})
+        for name, value in values.items():
+            if fields[name].parameter is None:
+                object.__setattr__(instance, name, value)
+        return instance
+
+    return construct
 
 
 def _adapt(value: Any, hint: Any) -> Any:

@@ -9,7 +9,7 @@ from uuid import UUID
 
 import pytest
 
-from meshrt.python.conversion.class_fields import fields_of_class, instantiate
+from meshrt.python.conversion.class_fields import creator_of, fields_of_class
 
 
 class Color(Enum):
@@ -36,4 +36,4 @@ def test_union_field_gets_the_member_that_fits(hint: Any, value: object, expecte
     cls = make_dataclass("Paint", [("value", hint)], namespace={"__module__": __name__})
     fields = fields_of_class(cls)
     assert fields is not None
-    assert repr(instantiate(cls, fields, {"value": value}).value) == repr(expected)
+    assert repr(creator_of(cls, fields)({"value": value}).value) == repr(expected)
