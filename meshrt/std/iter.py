@@ -7,6 +7,7 @@ Each element passes through all stages before the next one is read. A stage stop
 it has enough elements. Only `Iter.batch` reads ahead.
 """
 
+from itertools import islice
 lazy from collections.abc import Callable, Iterator
 lazy from typing import Any
 
@@ -99,17 +100,7 @@ def take(source: Any, count: int) -> Iter:
 
     Example: List.collect(Iter.take(Iter.from([7, 8, 9]), 2))  # => [7, 8]
     """
-    return Iter(_take_items(cursor_of(source), count), depth_of(source) + 1)
-
-
-def _take_items(cursor: Iterator[Any], count: int) -> Iterator[Any]:
-    if count <= 0:
-        return
-    for item in cursor:
-        yield item
-        count -= 1
-        if not count:
-            return
+    return Iter(islice(cursor_of(source), max(count, 0)), depth_of(source) + 1)
 
 
 @mesh("Iter.skip", "(C, Int) -> Iter<T> where C: Iterable<T>")
@@ -289,8 +280,9 @@ def flat_map(source: Any, function: Callable[[Any], Any]) -> Iter:
 
 def _flat_map_items(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[Any]:
     for item in cursor:
+        items = function(item)
         # `yield from` would close the inner cursors by unchecked recursion in C.
-        for inner in cursor_of(function(item)):  # noqa: UP028
+        for inner in items if items.__class__ is List else cursor_of(items):  # noqa: UP028
             yield inner
 
 
@@ -330,12 +322,8 @@ def chunk(source: Any, size: int) -> Iter:
 
 
 def _chunks(cursor: Iterator[Any], size: int) -> Iterator[List]:
-    piece: list[Any] = []
-    for item in cursor:
-        piece.append(item)
-        if len(piece) == size:
-            yield List.adopt(piece)
-            piece = []
+    while len(piece := list(islice(cursor, size))) == size:
+        yield List.adopt(piece)
     if piece:
         yield List.adopt(piece)
 

@@ -296,11 +296,15 @@ def _foreign_order(a: Any, b: Any) -> int:
         raise object_panic("ordering", a, failure)  # noqa: B904 - the cause is already set
 
 
+# Generic code mostly compares these. A Float needs `order`, which can rank NaN.
+_ORDERED_BY_PYTHON = frozenset({int, str})
+
+
 def less(a: Any, b: Any) -> bool:
     """Return Mesh's `a < b`, which is also `b > a`."""
-    return order(a, b) < 0
+    return a < b if a.__class__ in _ORDERED_BY_PYTHON else order(a, b) < 0  # type: ignore[no-any-return]
 
 
 def at_least(a: Any, b: Any) -> bool:
     """Return Mesh's `a >= b`, which is also `b <= a`. It is false if a NaN decides it."""
-    return 0 <= order(a, b) < UNORDERED
+    return a >= b if a.__class__ in _ORDERED_BY_PYTHON else 0 <= order(a, b) < UNORDERED  # type: ignore[no-any-return]
