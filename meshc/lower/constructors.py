@@ -27,14 +27,17 @@ class Constructor(NamedTuple):
 
 
 def constructors(module: ModuleContext) -> dict[str, Constructor]:
-    """Return the constructors that a module can refer to, keyed by their Python names."""
+    """Return the constructors that a module can refer to, keyed by their Python names.
+
+    The key of a class that the module has not imported is its qualified name. The labels are the
+    same in all modules.
+    """
     by_name = {ref.name: Constructor(ref, {"_0": ref.name}) for ref in (SOME, OK, ERR)}
     for source in (*module.others, module.typed.name):
         for key, owner, slots in _declared_constructors(module.effects.modules[source]):
-            name = module.imported_name(source, key)
-            if name is not None:
-                labels = {slot: f"{name}.{slot}" if is_ else None for slot, is_ in slots.items()}
-                by_name[name] = Constructor(owner, labels)
+            qualified = ".".join((source, *map(str, key[1:])))
+            labels = {slot: f"{qualified}.{slot}" if is_ else None for slot, is_ in slots.items()}
+            by_name[module.imported_name(source, key) or qualified] = Constructor(owner, labels)
     return by_name
 
 

@@ -1,6 +1,7 @@
 """The optimizer. `pipeline` lists all passes in order, including those that run during lowering.
 
 linking                 the protocol of the passes that cross module boundaries
+cloning                 gives known callers a private copy of a public function
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
 bare_results            returns the payload of `Ok` and `Some` without its wrapper

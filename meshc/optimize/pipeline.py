@@ -16,6 +16,7 @@ from meshc.lower.assertions import AssertionsFactory
 from meshc.lower.core import ModuleContext, ModulePass, Optimization, Statements
 from meshc.lower.pyast.global_names import Exports
 from meshc.optimize.bare_results import return_bare_results
+from meshc.optimize.cloning import clone_functions
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
 from meshc.optimize.linking import Linking, run_alone
@@ -38,6 +39,7 @@ PASSES = (
     Pass("inline-stdlib", "inline standard library functions of one expression"),
     Pass("inline-callbacks", "turn map, filter, reduce and similar calls into loops"),
     Pass("sequence-assignments", "assign loop variables one by one, so that strings grow in place"),
+    Pass("cloning", "give known callers a private copy of a public function", clone_functions),
     Pass("ownership", "update values in place if they have one owner", change_in_place),
     Pass("unboxing", "replace collections with Python lists, deques and dicts", unbox),
     Pass("bare-results", "return `Ok(x)` and `Some(x)` as `x`", return_bare_results),

@@ -13,6 +13,9 @@ _KEYWORDS = frozenset(keyword.kwlist)
 # `me` is the current process. `mesh` and `__mesh__` are used by generated modules.
 RESERVED = _KEYWORDS | frozenset(dir(builtins)) | {"me", "mesh", "__mesh__"}
 
+CLONE_PREFIX = "__clone_"
+"""The start of the name of a clone (`meshc.optimize.cloning`). `mangle` never returns it."""
+
 
 def mangle(name: str) -> str:
     """Convert a Mesh identifier to a Python identifier.

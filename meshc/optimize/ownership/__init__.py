@@ -9,13 +9,14 @@
 This is the aggregate update problem (Hudak and Bloss, 1985). The analysis resembles Rust's move
 checking, but it never reports an error. The last read of a value moves it. Any other read makes
 the value shared, and updates of a shared value stay persistent. The analysis runs on the generated
-functions of a module. Unsupported code shares every value that it touches.
+functions. Unsupported code shares every value that it touches.
 
 ops                the instructions of the analysis's IR
 known_calls        the ownership semantics of known runtime calls
 cfg_builder        the control-flow graph of a function
 liveness           backward analysis of the values that a function or its callers read again
 sharing            forward analysis of the values that are shared
+linked_flows       analyses the functions of several modules together
 rewrite            rewrites updates of uniquely owned values
 dict_updates       map and set updates as statements on a dict
 """

@@ -34,25 +34,27 @@ from meshc.lower.pyast.rewriting import (
     with_parts,
 )
 from meshc.lower.pyast.walking import walk
+from meshc.optimize.linking import Linking
 from meshc.optimize.ownership.cfg_builder import flow_of
 from meshc.optimize.ownership.dict_updates import dict_update
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
-from meshc.optimize.ownership.sharing import Sites, owned_sites
+from meshc.optimize.ownership.linked_flows import linked_sites
+from meshc.optimize.ownership.sharing import Sites
 from meshc.types.environment.refs import StructRef
 from meshrt.values.slots import alias_of
 
 
-def change_in_place(module: ModuleContext, body: Statements) -> None:
+def change_in_place(module: ModuleContext, body: Statements) -> Linking[None]:
     """Run ownership analysis on a module's functions and rewrite their updates in place."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     classes = constructors(module)
-    calls = KnownCalls(module, classes, functions)
+    calls = KnownCalls(module, classes, {*functions, *module.linked})
     flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, calls))}
-    entries = functions.keys() - module.private_functions()
+    entries = functions.keys() - module.private_functions() - module.linked.keys()
     for node in body:
         if not (isinstance(node, ast.FunctionDef) and node.name in flows):
             entries |= loaded_names(node)
-    sites = owned_sites(flows, entries)
+    sites = yield from linked_sites(module, flows, entries)
     for name, function in functions.items():
         if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
             writer = _Rewriter(module.reopen_function(function), classes, sites.get(name, {}))

@@ -1,7 +1,7 @@
 """Unboxing: replaces persistent collections with native lists, deques and dicts.
 
-The pass follows collections through the private functions, tuples, structs and other collections
-of a module:
+The pass follows collections through private functions, clones, tuples, structs and other
+collections:
 
     fn transpose(board) do                      def transpose(board):
       for x in 0..4 do                              return [
@@ -10,7 +10,7 @@ of a module:
     end                                                 for x in range(4)]
 
 A runtime `List`, `Map` or `Set` is a *box* around a native collection. The box lets versions share
-their items, and the standard library, other modules and other processes expect it. But each box
+their items, and the standard library, unknown callers and other processes expect it. But each box
 costs an allocation, and most operations on it cost a call.
 
 The pass is a representation analysis (Leroy, 1992) by unification (Steensgaard, 1996) of the
@@ -20,6 +20,8 @@ version may be live, or if one escapes to unknown code. Unsupported code counts 
 
 shapes             shapes and their unification
 inference          infers the shapes of Python statements, expressions and collection operations
+deferred           the constraints that are solved after unification
+linked_shapes      unifies the shapes of several modules
 stdlib_summaries   the shapes of standard library calls
 rewrite            applies the result
 """

@@ -14,6 +14,9 @@ from meshc.lower.pyast.queries import is_small_count, loaded_names
 from meshc.lower.pyast.rewriting import is_name, stored_names
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.modules.naming import ENTRY
+from meshc.optimize.linking import Linking
+from meshc.optimize.unboxing.deferred import Deferred
+from meshc.optimize.unboxing.linked_shapes import link_shapes
 from meshc.optimize.unboxing.shapes import (
     ANY_SIZE,
     AT,
@@ -32,16 +35,13 @@ from meshc.optimize.unboxing.shapes import (
     Site,
     Sites,
     add_flags,
-    bare_kind,
     escape,
     has,
-    on_cycles,
     part,
     sequence,
     shape_with_parts,
     table,
     unify,
-    with_all_parts,
 )
 from meshc.optimize.unboxing.stdlib_summaries import (
     RESULT,
@@ -74,7 +74,7 @@ def plain_name(method: str) -> str:
     return method.removesuffix("_in_place")
 
 
-def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
+def infer_shapes(module: ModuleContext, body: Statements) -> Linking[Sites]:
     """Infer shapes for a module's functions and return their collection sites.
 
     Other top-level statements count as unknown code.
@@ -82,6 +82,7 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
     followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
     # Skip unreferenced functions, since nothing would constrain their shapes.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
+    followed |= module.linked.keys()
     # The entry module is never imported, so its top-level `let`s are private. The value of a lazy
     # `let` passes through the runtime.
     if module.typed.name == ENTRY and not module.effects.has_lazy_globals:
@@ -92,7 +93,12 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
             inference.top_level(node)
         else:
             escape(*map(inference.tracked.get, loaded_names(node)))
-    return inference.solve_deferred()
+    if module.linked:
+        clones = {symbol: inference.tracked[name] for name, symbol in module.linked.items()}
+        yield from link_shapes(module.typed.name, clones, inference.deferred)
+    else:
+        inference.deferred.solve()
+    return inference.sites
 
 
 def _lets(module: ModuleContext) -> set[str]:
@@ -110,17 +116,8 @@ class _Inference:
         self._library = library_functions(module)
         # With a user-defined iterator, a loop may pass its iterable to an impl.
         self._loops_call = module.has_impl("Iterable") or module.has_impl("Iterator")
-        self._sites: Sites = {}
-        self._following: list[tuple[Shape | None, Shape | None]] = []
-        """Pairs in which the second shape must be boxed unless the first is unboxed."""
-        self._copied: list[tuple[Shape | None, Shape]] = []
-        """Pairs in which the second shape is a new version that consumes the first.
-
-        A box would avoid only one copy here, so copying is acceptable unless the second shape flows
-        back into the first.
-        """
-        self._compared: list[Shape | None] = []
-        """Shapes that are compared with `==`, which iterates over them and all their parts."""
+        self.sites: Sites = {}
+        self.deferred = Deferred()
         self.tracked = followed
         self._lets = _lets(module)
         self._classes = constructors(module)
@@ -135,26 +132,12 @@ class _Inference:
         self, node: ast.AST, operands: Sequence[Shape | None], result: Shape | None
     ) -> Shape | None:
         """Record the shapes at a node, unifying repeated occurrences. Return `result`."""
-        previous = self._sites.get(node)
+        previous = self.sites.get(node)
         if previous is not None:
             operands = [unify(*pair) for pair in zip(previous.operands, operands, strict=True)]
             result = unify(previous.result, result)
-        self._sites[node] = Site(operands, result)
+        self.sites[node] = Site(operands, result)
         return result
-
-    def solve_deferred(self) -> Sites:
-        """Solve the deferred constraints after all unification is done, and return the sites."""
-        for shape in with_all_parts(self._compared):
-            add_flags(shape, ITERATED)
-        for shape in on_cycles(self._copied):
-            add_flags(shape, BOXED)
-        while True:
-            boxed = [derived for of, derived in self._following if not bare_kind(of)]
-            boxed = [shape for shape in boxed if shape and not has(shape, BOXED)]
-            if not boxed:
-                return self._sites
-            for boxed_shape in boxed:
-                add_flags(boxed_shape, BOXED)
 
     def top_level(self, function: ast.FunctionDef) -> None:
         self._variables = {}
@@ -379,7 +362,7 @@ class _Inference:
             case [ast.Eq() | ast.NotEq()]:
                 # Lowering emits `==` only where Python's equality is correct for both boxed and
                 # unboxed values.
-                self._compared.append(unify(*operands))
+                self.deferred.compared.append(unify(*operands))
             case [ast.Is() | ast.IsNot()]:
                 pass
             case _:
@@ -457,7 +440,7 @@ class _Inference:
                 escape(self.items(keys))
                 group = sequence(self.items(values), LIST)
                 groups = self._constructor(node, table(group, MAP))
-                self._following += [(group, groups), (groups, group)]
+                self.deferred.following += [(group, groups), (groups, group)]
                 return groups
             case (("Map" | "Set"), []):
                 return self._constructor(node, table(None, _TABLES[name]))
@@ -594,8 +577,8 @@ class _Inference:
             self._put_into(plain_name(name), operands)
             add_flags(receiver, CHANGED)
             new_list = sequence(part(receiver, EACH), LIST)
-            self._following.append((receiver, new_list))
-            self._copied.append((receiver, new_list))
+            self.deferred.following.append((receiver, new_list))
+            self.deferred.copied.append((receiver, new_list))
             return new_list
         if name == "front":
             return part(receiver, EACH)
@@ -606,7 +589,7 @@ class _Inference:
         if name == "take":
             self._put_into(name, operands)
             new_list = sequence(part(receiver, EACH), LIST)
-            self._following.append((receiver, new_list))
+            self.deferred.following.append((receiver, new_list))
             return new_list
         return None
 
@@ -624,12 +607,12 @@ class _Inference:
             case "with_values", [values]:
                 add_flags(receiver, ITERATED)
                 new_table = table(part(values, EACH), MAP)
-                self._following.append((receiver, new_table))
+                self.deferred.following.append((receiver, new_table))
                 return new_table
             case (("intersection" | "difference"), [other]):
                 add_flags(unify(receiver, other), ITERATED)
                 new_table = table(None, SET)
-                self._following.append((receiver, new_table))
+                self.deferred.following.append((receiver, new_table))
                 return new_table
             case (("put" | "add" | "delete" | "remove"), [key, *value]):
                 escape(key)

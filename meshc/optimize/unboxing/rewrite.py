@@ -20,6 +20,7 @@ from meshc.lower.pyast.queries import (
 )
 from meshc.lower.pyast.rewriting import as_python, contains, is_name, mentions, replace, with_parts
 from meshc.lower.pyast.walking import parts_of, walk
+from meshc.optimize.linking import Linking
 from meshc.optimize.unboxing.inference import CONSUMING, IN_PLACE, SHARING, infer_shapes, plain_name
 from meshc.optimize.unboxing.shapes import (
     ITERATED,
@@ -58,9 +59,9 @@ _HELPERS = {
 }
 
 
-def unbox(module: ModuleContext, body: Statements) -> None:
+def unbox(module: ModuleContext, body: Statements) -> Linking[None]:
     """Unbox the collections in a module's functions."""
-    sites = infer_shapes(module, body)
+    sites = yield from infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
             node.body = _Rewriter(module.reopen_function(node), sites, node.name).block(node.body)
