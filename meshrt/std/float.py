@@ -4,7 +4,7 @@ Rounding applies to the decimal digits that are displayed, not to the exact bina
 example, 2.675 rounds to 2.68, although its binary value is slightly less than 2.675.
 """
 
-from math import isfinite
+from math import copysign, isfinite
 
 from meshrt.library.functions import mesh
 from meshrt.values import float_text, truncate
@@ -39,8 +39,10 @@ def to_string(number: float) -> str:
     return float_text(number)
 
 
+_FEW_PLACES = 5
+
 # Precomputed because building a format specifier takes as long as formatting the number.
-_PLACES = [f".{places}f" for places in range(6)]
+_PLACES = [f".{places}f" for places in range(_FEW_PLACES + 1)]
 
 
 @mesh("Float.format", "(Float, Int) -> String")
@@ -51,15 +53,18 @@ def format_number(number: float, places: int) -> str:
 
     Example: Float.format(2.675, 2)  # => "2.68"
     """
-    if 0.0 < number < 1e9 and 0 < places < 5:
-        # Python rounds the exact binary value. The result is the same unless the displayed digits
-        # end in a 5 directly after the last requested digit.
-        text = format(number, _PLACES[places + 1])
-        if text[-1] < "5":
-            return text[:-1]
-        if text[-1] > "5":
-            return format(number, _PLACES[places])
-    return format_in_groups(number, places, "")
+    if not (0 < places < _FEW_PLACES and -1e9 < number < 1e9):
+        return format_in_groups(number, places, "")
+    # Python rounds the exact binary value. The result is the same unless the displayed digits have
+    # a 5 directly after the last requested digit.
+    text = format(number, _PLACES[places + 1])
+    last = text[-1]
+    if last > "5":
+        return format(number, _PLACES[places])
+    if last == "5" and abs(number) >= abs(float(text)):
+        # `text` has at most 15 digits, so comparing the Floats compares their displayed digits.
+        return format(number + copysign(0.1 ** (places + 1), number), _PLACES[places])
+    return text[:-1] if number > 0.0 or text[:-1].strip("-0.") else text[:-1].lstrip("-")
 
 
 @mesh("Float.format/3", "(Float, Int, String) -> String")
@@ -90,6 +95,8 @@ def round_number(number: float, places: int) -> float:
     """
     if not isfinite(number):
         return number
+    if 0 < places < _FEW_PLACES:
+        return float(format_number(number, places))
     integer_part, fraction = _round_digits(number, places)
     rounded = float(f"{integer_part}.{fraction}")
     return -rounded if number < 0.0 and rounded else rounded

@@ -465,4 +465,7 @@ def is_space(text: str) -> bool:
 
     Example: String.is_space(" \\t")  # => true
     """
-    return bool(text) and not trim_start(text)
+    # Python also counts four control characters that lack Unicode's property White_Space.
+    return text.isspace() and not (
+        "\x1c" in text or "\x1d" in text or "\x1e" in text or "\x1f" in text
+    )

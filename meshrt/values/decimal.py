@@ -15,6 +15,7 @@ __mesh_preemptible__ = True
 
 # A number with more decimal places would not fit in memory.
 _MAX_PLACES = 10**17
+_USUAL_PLACES = 19
 
 MAX_PARSED_LENGTH = 150_000
 """The length of the longest number that is parsed, in characters. Arithmetic cannot be preempted,
@@ -22,9 +23,12 @@ and a division of such numbers takes about 100 ms. Every PostgreSQL `numeric` fi
 
 
 class _Exact:
-    """The lazily imported `decimal.Decimal` class and a context that does not round."""
+    """The lazily imported `decimal.Decimal` class and a context that does not round.
 
-    __slots__ = ("context", "number")
+    `units` has the numbers 1, 0.1, 0.01 and so on, for the usual numbers of decimal places.
+    """
+
+    __slots__ = ("add", "context", "multiply", "number", "quantize", "subtract", "units")
 
     def __init__(self) -> None:
         self.number = decimal.Decimal
@@ -38,6 +42,10 @@ class _Exact:
             clamp=0,
             traps=[decimal.DivisionByZero, decimal.InvalidOperation, decimal.Overflow],
         )
+        # Looking a method up in a context takes as long as calling it.
+        self.add, self.subtract = self.context.add, self.context.subtract
+        self.multiply, self.quantize = self.context.multiply, self.context.quantize
+        self.units = [self.number((0, (1,), -places)) for places in range(_USUAL_PLACES)]
 
 
 _exact: _Exact | None = None
@@ -58,19 +66,17 @@ def decimal_of(digits: str | int = 0) -> Decimal:
 def parsed_decimal(text: str) -> Decimal | None:
     """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
     trimmed = strip_text(text, WHITE_SPACE)
-    return (
-        decimal_of(trimmed) if len(trimmed) <= MAX_PARSED_LENGTH and is_decimal(trimmed) else None
-    )
+    if len(trimmed) > MAX_PARSED_LENGTH or not is_decimal(trimmed):
+        return None
+    return Decimal((_exact or _load_exact()).number(trimmed))
 
 
 def is_decimal(text: str) -> bool:
     """Return whether `text` is an optional sign and ASCII digits, with at most one decimal
     point.
     """
-    unsigned = text[1:] if text[:1] in ("+", "-") else text
-    integer_part, _, fraction = unsigned.partition(".")
-    digits = integer_part + fraction
-    return digits.isascii() and digits.isdigit()
+    digits = text.replace(".", "", 1)
+    return text.isascii() and (digits.isdigit() or (text[:1] in "+-" and digits[1:].isdigit()))
 
 
 def _clamp_places(places: int, magnitude: int) -> int:
@@ -86,7 +92,7 @@ def _without_exponent(number: decimal.Decimal, places: int) -> Decimal:
     """Wrap a rounded number. If `places` is negative, expand its exponent to trailing zeros."""
     if places < 0:
         exact = _load_exact()
-        number = exact.context.quantize(number, exact.number(1))
+        number = exact.quantize(number, exact.number(1))
     return Decimal(number)
 
 
@@ -101,13 +107,13 @@ class Decimal:
     # ------------------------------------------------------------------ arithmetic
 
     def __add__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _load_exact()).context.add(self.number, other.number))
+        return Decimal((_exact or _load_exact()).add(self.number, other.number))
 
     def __sub__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _load_exact()).context.subtract(self.number, other.number))
+        return Decimal((_exact or _load_exact()).subtract(self.number, other.number))
 
     def __mul__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _load_exact()).context.multiply(self.number, other.number))
+        return Decimal((_exact or _load_exact()).multiply(self.number, other.number))
 
     def __neg__(self) -> Decimal:
         return Decimal((_exact or _load_exact()).context.minus(self.number))
@@ -136,10 +142,12 @@ class Decimal:
 
         A negative `places` rounds to tens, hundreds and so on.
         """
-        exact = _load_exact()
+        exact = _exact or _load_exact()
+        if 0 <= places < _USUAL_PLACES:
+            return Decimal(exact.quantize(self.number, exact.units[places]))
         places = _clamp_places(places, self.number.adjusted())
         unit = exact.number((0, (1,), -places))
-        return _without_exponent(exact.context.quantize(self.number, unit), places)
+        return _without_exponent(exact.quantize(self.number, unit), places)
 
     # ------------------------------------------------------------------ comparison
 
