@@ -29,7 +29,7 @@ def lower_known_case(
     if variants is None:
         return False
     then, orelse = _arms(f, node, variants.then), _arms(f, node, variants.orelse)
-    if not then or not orelse or then[-1] is orelse[-1]:
+    if not then or not orelse or (then[-1] is orelse[-1] and not _can_repeat(then[-1])):
         return False
     first = _body(f, then, variants.then, dest)
     second = _body(f, orelse, variants.orelse, dest)
@@ -65,10 +65,15 @@ def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
         arms.append(arm)
         if arm.guard is None:
             return arms
-        # Each arm would recompute the payload.
-        if not (variant.payload is None or isinstance(variant.payload, ast.Name)):
-            return []
     return []
+
+
+def _can_repeat(arm: tree.Arm) -> bool:
+    """Return whether an arm is only a name or a number, so that both branches can have a copy."""
+    match arm.body:
+        case tree.Block(statements=[tree.Name() | tree.Int()]):
+            return True
+    return False
 
 
 def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
@@ -95,6 +100,9 @@ def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination)
     saved = f.env
     f.env = dict(saved)
     pattern = arm.pattern
+    if others and variant.payload is not None and not isinstance(variant.payload, ast.Name):
+        # Each arm would otherwise compute the payload again.
+        variant = variant._replace(payload=f.spill(variant.payload, out, "payload"))
     if variant.payload is not None:
         part = pattern.args[0] if isinstance(pattern, tree.PConstructor) and pattern.args else None
         if isinstance(part, tree.PName):
