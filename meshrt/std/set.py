@@ -5,6 +5,7 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.values import List, Set
 from meshrt.values.collections.iter import cursor_of
+from meshrt.values.collections.set import is_contained
 
 __mesh_preemptible__ = True
 
@@ -151,7 +152,7 @@ def is_subset(elements: Set, others: Set) -> bool:
 
     Example: Set.is_subset(Set.from_list([1]), Set.from_list([2, 1]))  # => true
     """
-    return len(elements) <= len(others) and all(element in others for element in elements)
+    return is_contained(elements, others)
 
 
 @mesh("Set.is_empty", "(Set<T>) -> Bool")

@@ -24,7 +24,7 @@ as in Python's dict: a lookup of `(nan, 1)` finds an entry with the same NaN obj
 is false. Checking every match for NaN would make `get` 2.2 times slower for tuple keys.
 """
 
-from itertools import chain, filterfalse, islice
+from itertools import chain, islice
 from sys import getrefcount
 lazy from collections.abc import Iterable, Iterator
 lazy from typing import Any, Self
@@ -269,12 +269,13 @@ class PersistentDict(DictVersion):
 
         This takes O(len(other)), and uses a faster bulk copy if `other` is relatively large.
         """
-        size = len(self)
+        size = len(self.entries or self.own_entries())
         if not size:
             return other
-        if 4 * len(other) > size and self.is_plain() and other.is_plain():
-            if (both := size + len(other)) > 2 * CHUNK_SIZE:
-                return self.__class__(build_dict(chain(self.pairs(), other.pairs()), both))
+        added = len(other.entries or other.own_entries())
+        if 4 * added > size and self.matches_natively(other):
+            if size + added > 2 * CHUNK_SIZE:
+                return self.__class__(build_dict(chain(self.pairs(), other.pairs()), size + added))
             entries = self.ordered_entries().copy()
             entries.update(other.ordered_entries())
             return self.__class__(entries)
@@ -292,6 +293,15 @@ class PersistentDict(DictVersion):
             for key, value in other.pairs():
                 self.put_in_place(key, value)
         return self
+
+    def matches_natively(self, other: Self) -> bool:
+        """Return whether this table's keys can be looked up directly in the dict of `other`."""
+        if OWN_EQUALITY:
+            return self.is_plain() and other.is_plain()
+        for key in self.entries or self.own_entries():
+            # Two tables may share a NaN, which a dict would match by identity.
+            return key.__class__ is not float
+        return True
 
     def is_plain(self) -> bool:
         """Return whether the keys are Ints, Strings, Bools or tuples of these, and never tokens."""
@@ -333,15 +343,6 @@ class PersistentDict(DictVersion):
         if self._undo_log is None or self._undo_log.tokens is None:
             return keys
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
-
-    def filter_keys(self, other: Self, *, is_present: bool) -> list[Any]:
-        """Return the keys that are in `other` if `is_present`, and otherwise those that are not.
-
-        Both tables must satisfy `is_plain`.
-        """
-        keys = self.keys()
-        is_in_other = other.own_entries().__contains__
-        return list(filter(is_in_other, keys) if is_present else filterfalse(is_in_other, keys))
 
     def values(self) -> list[Any]:
         """Return the values in order, as a new Python list."""

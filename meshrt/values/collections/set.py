@@ -9,6 +9,7 @@ lazy from typing import Any, ClassVar
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.persistent_dict import PersistentDict
+from meshrt.values.collections.unboxed import keys_in, keys_not_in
 from meshrt.values.native import are_plain
 from meshrt.values.to_string import separated_tokens
 
@@ -43,25 +44,19 @@ class Set(PersistentDict):
 
     add = put
 
-    def union(self, other: Set) -> Set:
-        """Return the elements of this set, followed by the new ones of `other`."""
-        return self.merge(other)
+    union = PersistentDict.merge
 
     def intersection(self, other: Set) -> Set:
         """Return the elements that are in both sets, in this set's order."""
-        if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.filter_keys(other, is_present=True)))
-        return Set.from_iterable([item for item in self if item in other])
+        if not self.matches_natively(other):
+            return Set.from_iterable([item for item in self if item in other])
+        return Set(keys_in(self.ordered_entries(), other.entries or other.own_entries()))
 
     def difference(self, other: Set) -> Set:
         """Return the elements that are not in `other`, in this set's order."""
-        if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.filter_keys(other, is_present=False)))
-        return Set.from_iterable([item for item in self if item not in other])
-
-    def _compares_quickly(self, other: Set) -> bool:
-        """Return whether one short call into C code can look up all elements in `other`."""
-        return len(self) <= CHUNK_SIZE and self.is_plain() and other.is_plain()
+        if not self.matches_natively(other):
+            return Set.from_iterable([item for item in self if item not in other])
+        return Set(keys_not_in(self.ordered_entries(), other.entries or other.own_entries()))
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self.keys())
@@ -87,12 +82,18 @@ class Set(PersistentDict):
         return f"Set.from_iterable({self.to_python()!r})"
 
     def mesh_pairs(self, other: Set) -> tuple[()] | None:
-        if len(self) != len(other):
-            return None
-        return () if all(item in other for item in self) else None
+        return () if len(self) == len(other) and is_contained(self, other) else None
 
     def mesh_tokens(self) -> list[Any]:
         return separated_tokens("#{", self.to_python(), "}")
+
+
+def is_contained(elements: Set, others: Set) -> bool:
+    """Return whether every element of the first set is in the second."""
+    size = len(elements.entries or elements.own_entries())
+    if size <= CHUNK_SIZE and elements.matches_natively(others):
+        return elements.own_entries().keys() <= others.own_entries().keys()
+    return size <= len(others) and all(element in others for element in elements)
 
 
 CURSORS[Set] = Set.iterate_keys
