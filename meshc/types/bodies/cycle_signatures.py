@@ -12,7 +12,6 @@ from meshc.modules.import_cycles import RULE, sharded_services
 from meshc.modules.scope import ModuleScope
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.types.bodies.sharded_services import ShardedChecking
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.declarations import declare
@@ -31,6 +30,7 @@ from meshc.types.terms.term import (
     substitute,
 )
 from meshc.types.typed import TypedModule
+lazy from meshc.types.bodies.sharded_services import ShardedChecking
 
 
 def cycle_interfaces(scope: ModuleScope, interfaces: Interfaces) -> dict[str, Interface]:

@@ -8,7 +8,6 @@ that trait bound, and calls to the trait's methods on it go through its dictiona
 
 from functools import partial
 
-from meshc.types.bodies.impl_signatures import ExpectedSignature
 from meshc.types.constraints.impl_lookup import instantiate_method
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
@@ -22,6 +21,7 @@ from meshc.types.environment.traits import ImplInfo, TraitInfo
 from meshc.types.expressions.functions import FunctionState, parameter_types
 from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import Scheme, TFun, TVar, Type, free_variables, prune, substitute
+lazy from meshc.types.bodies.impl_signatures import ExpectedSignature
 
 
 class MethodChecking(FunctionState):

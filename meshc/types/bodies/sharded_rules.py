@@ -10,9 +10,9 @@ from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.durable.entity_rules import check_never_waits
-from meshc.types.durable.options import check_options
 from meshc.types.environment.refs import ClientRef, SupervisorRef, VariantRef, library_name
 from meshc.types.resolution.typed_monitors import MOVING_SUBSCRIPTIONS
+lazy from meshc.types.durable.options import check_options
 
 _LINKING: Final = ("Process.link", "Process.spawn_link", "Node.spawn_link", "Pg.listen")
 _RESUME_HELP: Final = """\

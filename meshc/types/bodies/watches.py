@@ -19,8 +19,8 @@ from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.functions import parameter_types
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.matching.exhaustiveness import check_state_pattern
-from meshc.types.resolution.stored_types import Declared, check_stored
 from meshc.types.terms.term import TCon, TFun, TVar, Type, list_of, resolve
+lazy from meshc.types.resolution.stored_types import Declared, check_stored
 
 _USE_DATA: Final = "other nodes and builds get this value; use plain data, such as a key or a name"
 

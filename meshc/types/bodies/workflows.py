@@ -8,11 +8,9 @@ from meshc.syntax.tail_calls import final_statements, results_of, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.solver import Context
-from meshc.types.durable.options import check_options
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef, library_name, target_of
 from meshc.types.resolution.sendable import data_help, find_unstorable
-from meshc.types.resolution.stored_types import Declared, check_stored
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
@@ -27,6 +25,8 @@ from meshc.types.terms.term import (
     monotype,
 )
 from meshc.types.typed import DurableFunction, SignalDeclaration
+lazy from meshc.types.durable.options import check_options
+lazy from meshc.types.resolution.stored_types import Declared, check_stored
 
 _STORED = "a run stores its arguments, results and signals; use plain data, such as a key or a name"
 

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Hashable, Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.library_table import LIBRARY
 from meshc.records import dataclass
@@ -26,6 +25,7 @@ from meshc.types.terms.term import (
     prune,
     substitute,
 )
+lazy from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 
 READ, WRITE = 1, 2
 """The bits of `FieldBound.access`."""

@@ -26,7 +26,7 @@ from meshc.types.terms.term import (
     prune,
 )
 from meshc.types.terms.unify import Failure
-from meshrt.values.json.validate import is_valid
+lazy from meshrt.values.json.validate import is_valid
 
 # The prefixes of the encoders' names. `JSON.encode` is missing, because it returns any text.
 _ENCODERS = ("Json.encode", "JSON.encode_", "Json.pretty", "JSON.pretty")

@@ -13,16 +13,16 @@ from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_calls
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
-from meshc.types.durable.changing_calls import (
-    check_changes_in_steps,
-    check_changing_calls,
-    entity_handler,
-)
-from meshc.types.durable.determinism.effects import is_unrepeatable
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, SupervisorRef, library_name
 from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION
+lazy from meshc.types.durable.changing_calls import (
+    check_changes_in_steps,
+    check_changing_calls,
+    entity_handler,
+)
+lazy from meshc.types.durable.determinism.effects import is_unrepeatable
 
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
 

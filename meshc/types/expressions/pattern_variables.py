@@ -11,7 +11,6 @@ The checks apply where a pattern selects code: in an arm, and in one of several 
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from meshc.diagnostics.other_language_names import help_for_name
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.impl_lookup import fits
@@ -22,6 +21,7 @@ from meshc.types.environment.declarations import GlobalInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.patterns import guard_help, report_unknown_variant
 from meshc.types.terms.term import ERROR, TFun, Type, all_subterms, monotype, prune
+lazy from meshc.diagnostics.other_language_names import help_for_name
 
 _FOREIGN_LITERALS: Final = ("null", "undefined")
 

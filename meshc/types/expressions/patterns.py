@@ -9,7 +9,6 @@ from types import NoneType
 from typing import assert_never
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.other_language_names import help_for_name
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -30,7 +29,6 @@ from meshc.types.environment.declarations import (
 )
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.shared_variants import report_ambiguous_variant, variant_for
-from meshc.types.resolution.unknown_names import PATH_HELP, report_qualified_struct
 from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import (
     ATOM,
@@ -49,6 +47,8 @@ from meshc.types.terms.term import (
     substitute,
     type_argument,
 )
+lazy from meshc.diagnostics.other_language_names import help_for_name
+lazy from meshc.types.resolution.unknown_names import PATH_HELP, report_qualified_struct
 
 Binding = dict[str, Type]
 

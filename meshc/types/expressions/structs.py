@@ -17,10 +17,10 @@ from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.declarations.annotations import declared_struct
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.trait_methods import library_trait, methods_of
-from meshc.types.resolution.unknown_names import report_undefined_type
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune, substitute
+lazy from meshc.types.resolution.trait_methods import library_trait, methods_of
+lazy from meshc.types.resolution.unknown_names import report_undefined_type
 
 
 def infer_struct_literal(

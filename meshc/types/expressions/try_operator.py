@@ -24,7 +24,6 @@ from meshc.types.expressions.blocks import (
     unify_result,
     widen_result,
 )
-from meshc.types.resolution.conversions import conversion
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
@@ -42,6 +41,7 @@ from meshc.types.terms.term import (
     result_of,
     substitute,
 )
+lazy from meshc.types.resolution.conversions import conversion
 
 _Kind = Literal["Option", "Result"]
 _KINDS: dict[str, _Kind] = {"Option": "Option", "Result": "Result"}

@@ -21,9 +21,9 @@ from meshc.types.resolution.arguments import (
     infer_all,
 )
 from meshc.types.resolution.names import definition_named, use
-from meshc.types.resolution.schedules import check_schedule
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, INT, STRING, UNIT, TCon, TFun, TTuple, Type, prune
+lazy from meshc.types.resolution.schedules import check_schedule
 
 START = "Workflow.start"
 SCHEDULE = "Workflow.schedule"

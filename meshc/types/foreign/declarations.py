@@ -16,7 +16,6 @@ from meshc.types.foreign.expressions import (
     is_called,
     parse_python_expression,
 )
-from meshc.types.foreign.marshalling import ERROR_TYPE, Marshalling, Unmarshallable, given_variables
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ANYTHING,
@@ -32,6 +31,12 @@ from meshc.types.terms.term import (
     resolve,
     substitute,
     type_argument,
+)
+lazy from meshc.types.foreign.marshalling import (
+    ERROR_TYPE,
+    Marshalling,
+    Unmarshallable,
+    given_variables,
 )
 
 FUNCTION_OPTIONS = {

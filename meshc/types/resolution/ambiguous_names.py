@@ -17,9 +17,9 @@ from meshc.types.declarations.annotations import selects_built_in
 from meshc.types.declarations.declarations import exported_value
 from meshc.types.environment.declarations import AliasInfo, Interface
 from meshc.types.environment.refs import ClientRef, LibraryRef, LocalRef, StructRef, VariantRef
-from meshc.types.resolution.derived_functions import static_member
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import TCon, prune
+lazy from meshc.types.resolution.derived_functions import static_member
 
 _Namespace = Callable[[Context, str], list[str]]
 """A function that returns the modules that a name could come from."""

@@ -7,13 +7,17 @@ from meshc.source import Span
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
-from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
-from meshc.types.durable.determinism.outline import version_of
 from meshc.types.durable.determinism.placement import report_misplaced
-from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
-from meshc.types.durable.determinism.top_level_values import startup_effects
 from meshc.types.environment.refs import GlobalRef, library_name
 from meshrt.library.determinism import Determinism
+lazy from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
+lazy from meshc.types.durable.determinism.outline import version_of
+lazy from meshc.types.durable.determinism.possible_code import (
+    PossibleCode,
+    initializers,
+    is_checked,
+)
+lazy from meshc.types.durable.determinism.top_level_values import startup_effects
 
 
 def check_determinism(cx: Context, modules: Modules) -> None:

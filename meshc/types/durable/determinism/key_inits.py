@@ -7,8 +7,8 @@ the code and not only a flag.
 
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules
-from meshc.types.durable.determinism.code_digest import code_digest
 from meshc.types.durable.determinism.views import is_repeatable
+lazy from meshc.types.durable.determinism.code_digest import code_digest
 
 # Each unchanged key that moves carries the digest.
 _DIGITS = 16

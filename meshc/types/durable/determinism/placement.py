@@ -13,10 +13,10 @@ from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
-from meshc.types.durable.determinism.effects import class_of, name_of
 from meshc.types.environment.refs import LibraryRef, library_name
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
+lazy from meshc.types.durable.determinism.effects import class_of, name_of
 
 _PLACES: Final = {
     Determinism.BODY_ONLY: "the body of a workflow",

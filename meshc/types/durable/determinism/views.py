@@ -12,17 +12,21 @@ from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
 from meshc.types.durable.determinism.bodies import chain_notes
-from meshc.types.durable.determinism.code_digest import code_digest
-from meshc.types.durable.determinism.column_digest import column_digest
-from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
-from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
-from meshc.types.durable.determinism.top_level_values import shared_iterators
 from meshc.types.environment.declarations import EntityInfo, ViewInfo
 from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef
 from meshc.types.terms.print import show_stored
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
 from meshrt.library.key_functions import CANCEL_FUNCTION, DELETE_FUNCTION, KEY_FUNCTION
+lazy from meshc.types.durable.determinism.code_digest import code_digest
+lazy from meshc.types.durable.determinism.column_digest import column_digest
+lazy from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
+lazy from meshc.types.durable.determinism.possible_code import (
+    PossibleCode,
+    initializers,
+    is_checked,
+)
+lazy from meshc.types.durable.determinism.top_level_values import shared_iterators
 
 # The actions whose descriptions for workflows do not fit. The keys are functions or modules.
 _ACTIONS: Final = {
