@@ -272,19 +272,21 @@ class Worker:
         """Run `function()` in the thread, and return its result or raise its exception.
 
         An exit signal terminates the process immediately, without waiting for the thread. The
-        process is not quiescent until the thread has returned.
+        process is not quiescent until the thread has returned. The call is queued before any other
+        process runs, so processes that share a worker are served in order.
         """
         waits = _waits
-        if waits.seconds > _TURN:
-            waits.seconds = 0.0
-            QUEUE.appendleft(PAUSE)
-            yield me.yield_turn()
         call = self._spare or Call()
         self._spare = None
         call.process, call.site, call.function = me, site, function
         began = perf_counter()
         self.calls.put(call.make)
         try:
+            if waits.seconds > _TURN:
+                waits.seconds = 0.0
+                QUEUE.appendleft(PAUSE)
+                yield me.yield_turn()
+                began = perf_counter()
             while True:
                 if site.is_slow or (QUEUE and began < waits.rested_at):
                     message = yield from call.wait()

@@ -9,7 +9,8 @@ answer of a request that has run with an error.
 import sqlite3
 import sys
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Generator, Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache, partial
 from types import SimpleNamespace
@@ -228,22 +229,52 @@ def _patch_database(module: Any) -> None:
     )
 
 
+@dataclass(slots=True, eq=False)
+class _Request:
+    """A call for a worker. `process` waits for it, or else `abandoned_by` has exited during it."""
+
+    process: Any
+    call: Callable[..., Any]
+    arguments: tuple[Any, ...]
+    abandoned_by: Any = None
+    should_run: bool = True
+    is_answered: bool = False
+
+
 @patches.each_copy("meshrt.sql.sqlite.session")
 def _patch_session(module: Any) -> None:
+    from meshrt.process.core.quiescence import begin_work, end_work
+
     class Worker(module._Worker):  # type: ignore[misc]
         """A worker without a thread. `_has_lock` is true once a transaction has used the file."""
 
         database: Any
 
-        def __init__(self, _token: object) -> None:
+        def __init__(self) -> None:
             self.database, self.waiting, self._has_lock = None, 0, False
             self._queue = RequestQueue(self._lock_timeout, self._connection)
-            self._unanswered: deque[Any] = deque()
+            self._unanswered: deque[_Request] = deque()
 
         def _connection(self) -> Any:
             return None if not self.database or self.database.closed else self.database._connection
 
-        def _put(self, request: Any) -> None:
+        def request(
+            self, me: Any, call: Callable[..., Any], *arguments: Any, **_options: bool
+        ) -> Generator[Any, Any, Any]:
+            request = me.awaiting = _Request(me, call, arguments)
+            module.scheduler.operations += 1
+            self._put(request)
+            try:
+                return (yield).unwrap()
+            finally:
+                module.scheduler.operations -= 1
+                if not request.is_answered:
+                    self._abandon(request)
+
+        def post(self, call: Callable[..., Any], *arguments: Any) -> None:
+            self._put(_Request(None, call, arguments))
+
+        def _put(self, request: _Request) -> None:
             # The other requests open, reset or close the connection.
             sql = request.arguments[0] if len(request.arguments) == 2 else ""
             was_open = False
@@ -265,7 +296,12 @@ def _patch_session(module: Any) -> None:
                     if getattr(result, "value", None) != error:
                         sql_events.result_lost(sql)
                     result = outcome.Value(error)
-                self._deliver_result(self._unanswered.popleft(), result)
+                self._unanswered.popleft().is_answered = True
+                self.waiting -= 1
+                if request.process is not None:
+                    request.process.resume(request, result)
+                elif request.abandoned_by is not None:
+                    end_work(request.abandoned_by)
                 module.scheduler.wake()
 
             if sql:
@@ -304,12 +340,12 @@ def _patch_session(module: Any) -> None:
             waits = not self._has_lock or self._operation in ("COMMIT", "END", "RELEASE")
             return float(connection.busy_timeout) if waits and connection else 0
 
-        def _cancel(self, me: object, request: Any) -> None:
-            request.process = None
+        def _abandon(self, request: _Request) -> None:
+            me, request.process = request.process, None
             if request is self._unanswered[0]:
                 # The database has received the statement, which therefore outlives its process.
                 request.abandoned_by = me
-                module.begin_work(me)
+                begin_work(me)
             else:
                 request.should_run = False
 

@@ -14,8 +14,9 @@ import pytest
 
 from meshrt.process.api import spawn
 from meshrt.process.core.reason import KILLED
+from meshrt.process.scheduling import thread_pool
 from meshrt.sql.handle import Handle
-from meshrt.sql.sqlite.session import SqliteSession, connect
+from meshrt.sql.sqlite.session import SqliteSession, _workers, connect
 from meshrt.std.sqlite import close
 from meshrt.values import Err, Ok, display
 from tests.support import forking
@@ -140,6 +141,35 @@ def test_write_in_progress_completes_when_its_process_is_killed(in_process: InPr
     assert display(in_process(main)) == "Ok([%{n => 1}])"
 
 
+def test_statement_is_queued_before_its_process_yields_its_turn(in_process: InProcess) -> None:
+    def later(me: Any, db: Handle) -> Any:
+        yield from db.execute(me, "CREATE TABLE t (later)", [])
+
+    def main(me: Any) -> Any:
+        db = yield from opened(me)
+        spawn(later, db)
+        thread_pool._waits.seconds = 1.0
+        return (yield from db.execute(me, "CREATE TABLE t (first)", []))
+
+    assert in_process(main) == Ok(0)
+
+
+def test_closing_twice_returns_the_thread_once(in_process: InProcess) -> None:
+    def main(me: Any) -> Any:
+        db = yield from opened(me)
+        session = db.session
+        yield from close(me, db)
+        session.end()
+        session.reset()
+        while session._worker._thread not in thread_pool._free:
+            yield from me.sleep(1)
+        return session._worker
+
+    worker = in_process(main)
+    assert worker.waiting == 0
+    assert thread_pool._free.count(worker._thread) == 1
+
+
 def test_statement_after_close_is_an_error(in_process: InProcess) -> None:
     def main(me: Any) -> Any:
         db = yield from opened(me)
@@ -171,10 +201,6 @@ def test_open_error_includes_the_path(in_process: InProcess, tmp_path: Path) -> 
     assert in_process(main) == Err(f"unable to open database file: {tmp_path}/no/file")
 
 
-def sqlite_threads() -> list[threading.Thread]:
-    return [thread for thread in threading.enumerate() if thread.name == "sqlite"]
-
-
 def test_unreferenced_connection_is_closed(in_process: InProcess, tmp_path: Path) -> None:
     path = str(tmp_path / "db")
 
@@ -194,7 +220,7 @@ def test_unreferenced_connection_is_closed(in_process: InProcess, tmp_path: Path
         return (yield from db.query(me, "SELECT count(*) AS n FROM t", []))
 
     assert display(in_process(main)) == "Ok([%{n => 0}])"
-    assert sqlite_threads() == []
+    assert _workers == {}
 
 
 def test_program_exit_closes_open_connections(in_process: InProcess, tmp_path: Path) -> None:
@@ -210,7 +236,7 @@ def test_program_exit_closes_open_connections(in_process: InProcess, tmp_path: P
         yield from db.execute(me, "INSERT INTO t VALUES (1)", [])
 
     in_process(main)
-    assert sqlite_threads() == []
+    assert _workers == {}
     # Closing the last connection deletes the write-ahead log.
     assert [file.name for file in tmp_path.iterdir()] == ["db"]
     with closing(sqlite3.connect(path)) as connection, connection:
