@@ -217,9 +217,7 @@ def encode(rows: List) -> str:
     Example: Csv.encode([["a", "b, c"], ["1", ""]])  # => "a,\\"b, c\\"\\n1,\\n"
     """
     lines = _Lines()
-    # The writer quotes only the line breaks in its terminator, and other parsers treat both
-    # characters as line breaks.
-    write = writer(lines, lineterminator="\r\n").writerow
+    write = writer(lines, lineterminator="\n").writerow
     for row in rows:
         write(row.to_python())
-    return join([line[:-2] + "\n" for line in lines], "")
+    return join(lines, "")
