@@ -5,7 +5,7 @@ the locale.
 
     civil          conversion between day numbers and calendar dates
     cron           cron schedules
-    local_time     broken-down local time
+    local_time     conversion to Python's `datetime`
     format_codes   the directives of patterns such as `%Y-%m-%d`
     format, parse  formatting and parsing with such patterns
     iso8601        timestamps such as `2024-03-10T06:00:00Z`

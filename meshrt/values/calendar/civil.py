@@ -29,6 +29,9 @@ FIRST = -8334601228800000
 LAST = 8210266876799999
 """The latest supported instant, the last millisecond of the year 262142."""
 
+TWO_DIGITS = tuple([f"{number:02}" for number in range(100)])
+"""The numbers 00 to 99. A lookup takes a quarter of the time of formatting."""
+
 _EPOCH_ORDINAL = date(1970, 1, 1).toordinal()
 _MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 

@@ -1,48 +1,52 @@
 """Formatting of instants with `strftime`-style patterns."""
 
 lazy from collections.abc import Callable
+lazy from datetime import datetime
 
-from meshrt.values.calendar.civil import year_text
+from meshrt.values.calendar.civil import TWO_DIGITS, to_microseconds, year_text
 from meshrt.values.calendar.format_codes import MONTHS, WEEKDAYS, pieces
-from meshrt.values.calendar.local_time import Moment
+from meshrt.values.calendar.local_time import to_datetime, utc_offset
 lazy from meshrt.values.calendar.civil import Instant
 lazy from meshrt.values.calendar.zones import Zone
 
 __mesh_preemptible__ = True
 
-# Looking the digits up takes a quarter of the time of formatting them.
-_PAIRS = tuple(f"{number:02}" for number in range(100))
-
-_FIELDS: dict[str, Callable[[Moment], str]] = {
-    "Y": lambda moment: year_text(moment.year),
-    "m": lambda moment: _PAIRS[moment.month],
-    "d": lambda moment: _PAIRS[moment.day],
-    "H": lambda moment: _PAIRS[moment.hour],
-    "M": lambda moment: _PAIRS[moment.minute],
-    "S": lambda moment: _PAIRS[moment.second],
-    "L": lambda moment: f"{moment.microsecond // 1000:03}",
-    "f": lambda moment: f"{moment.microsecond:06}",
-    "y": lambda moment: _PAIRS[moment.year % 100],
-    "j": lambda moment: f"{moment.day_of_year:03}",
-    "I": lambda moment: _PAIRS[(moment.hour + 11) % 12 + 1],
-    "a": lambda moment: WEEKDAYS[moment.weekday - 1][:3],
-    "A": lambda moment: WEEKDAYS[moment.weekday - 1],
-    "b": lambda moment: MONTHS[moment.month - 1][:3],
-    "B": lambda moment: MONTHS[moment.month - 1],
-    "p": lambda moment: "AM" if moment.hour < 12 else "PM",
-    "z": lambda moment: _offset_text(moment.offset),
-    "Z": lambda moment: moment.zone,
+_FIELDS: dict[str, Callable[[datetime], str]] = {
+    "m": lambda time: TWO_DIGITS[time.month],
+    "d": lambda time: TWO_DIGITS[time.day],
+    "H": lambda time: TWO_DIGITS[time.hour],
+    "M": lambda time: TWO_DIGITS[time.minute],
+    "S": lambda time: TWO_DIGITS[time.second],
+    "L": lambda time: f"{time.microsecond // 1000:03}",
+    "f": lambda time: f"{time.microsecond:06}",
+    "y": lambda time: TWO_DIGITS[time.year % 100],
+    "j": lambda time: f"{time.timetuple().tm_yday:03}",
+    "I": lambda time: TWO_DIGITS[(time.hour + 11) % 12 + 1],
+    "a": lambda time: WEEKDAYS[time.weekday()][:3],
+    "A": lambda time: WEEKDAYS[time.weekday()],
+    "b": lambda time: MONTHS[time.month - 1][:3],
+    "B": lambda time: MONTHS[time.month - 1],
+    "p": lambda time: "AM" if time.hour < 12 else "PM",
+    "z": lambda time: _offset_text(utc_offset(time)),
+    "Z": lambda time: time.tzname() or "",
 }
 
 
 def write(instant: Instant, pattern: str, zone: Zone | None = None) -> str:
     """Format an instant in `zone`, or in UTC if it is None. Raises UnknownCode."""
-    moment = Moment(instant) if zone is None else zone.moment(instant)
-    text = []
+    time, years = to_datetime(instant // 1)
+    if instant.__class__ is not int:
+        time = time.replace(microsecond=to_microseconds(instant) % 1_000_000)
+    if zone is not None:
+        time = time.astimezone(zone.info)
+    parts = []
     for piece in pieces(pattern):
-        field = piece.text or _FIELDS[piece.code](moment)
-        text.append(_without_zeros(field) if piece.short else field)
-    return "".join(text)
+        if piece.text:
+            parts.append(piece.text)
+            continue
+        field = year_text(time.year + years) if piece.code == "Y" else _FIELDS[piece.code](time)
+        parts.append(_without_zeros(field) if piece.short else field)
+    return "".join(parts)
 
 
 def _without_zeros(number: str) -> str:

@@ -5,7 +5,8 @@ from datetime import UTC, datetime
 from meshrt.values.calendar.civil import (
     CYCLE,
     DAY,
-    MILLISECOND,
+    TWO_DIGITS,
+    civil_from_days,
     from_microseconds,
     in_range,
     to_microseconds,
@@ -19,24 +20,29 @@ __mesh_preemptible__ = True
 _MAX_LENGTH = 1000
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-_NAIVE_EPOCH = _EPOCH.replace(tzinfo=None)
 
 # `datetime.fromisoformat` accepts more than RFC 3339, such as week dates. The *shape* of a
 # timestamp, in which every digit is 0, excludes those forms without the time to import `re`.
 _TO_SHAPE = bytes.maketrans(b"123456789t z", b"000000000TTZ")
-_DATE_AND_TIME = b"0000-00-00T00:00:00"
-_OFFSETS = frozenset({b"Z", b"+00", b"-00", b"+00:00", b"-00:00", b"+00:00:00", b"-00:00:00"})
+_SHAPES = frozenset(
+    b"0000-00-00T00:00:00" + fraction + offset
+    for fraction in (b"", b".0", b".000", b".000000")
+    for offset in (b"Z", b"+00", b"-00", b"+00:00", b"-00:00", b"+00:00:00", b"-00:00:00")
+)
 
 
 def format_instant(instant: Instant) -> str:
     """Format an instant in UTC: `2024-03-10T06:00:00.999Z`, or `.999001Z` with microseconds."""
-    cycles, rest = divmod(instant // 1, CYCLE)
-    text = (_NAIVE_EPOCH + MILLISECOND * rest).isoformat("T", "milliseconds")
-    if cycles:
-        text = year_text(int(text[:4]) + 400 * cycles) + text[4:]
-    if instant.__class__ is int:
-        return text + "Z"
-    return f"{text}{to_microseconds(instant) % 1000:03}Z"
+    epoch_ms = instant // 1
+    year, month, day = civil_from_days(epoch_ms // DAY)
+    rest = epoch_ms % DAY
+    fraction = str(rest % 1000).zfill(3)
+    if instant != epoch_ms:
+        fraction += f"{to_microseconds(instant) % 1000:03}"
+    return (
+        f"{year_text(year)}-{TWO_DIGITS[month]}-{TWO_DIGITS[day]}T{TWO_DIGITS[rest // 3_600_000]}:"
+        f"{TWO_DIGITS[rest // 60_000 % 60]}:{TWO_DIGITS[rest // 1000 % 60]}.{fraction}Z"
+    )
 
 
 def parse_instant(text: str) -> Instant | None:
@@ -52,20 +58,24 @@ def parse_instant(text: str) -> Instant | None:
         # A sign sorts before the digits.
         return _parse_distant(text)
     shape = text.encode().translate(_TO_SHAPE)
-    offset = shape[20:].lstrip(b"0") if shape[19:21] == b".0" else shape[19:]
-    if shape[:19] != _DATE_AND_TIME or offset not in _OFFSETS or text[11:13] == "24":
+    if shape not in _SHAPES and shape[19:21] == b".0":
+        # Any other fraction is checked as if it had one digit.
+        shape = shape[:21] + shape[21:].lstrip(b"0")
+    if shape not in _SHAPES or text[11:13] == "24":
         return None
-    leap = 0
-    if text[17:19] == "60":
-        text, leap = f"{text[:17]}59{text[-len(offset) :]}", 1
     try:
         elapsed = datetime.fromisoformat(text.upper()) - _EPOCH
     except ValueError:
-        return None
-    milliseconds = elapsed.days * DAY + (elapsed.seconds + leap) * 1000
+        return _parse_leap_second(text) if text[17:19] == "60" else None
+    milliseconds = elapsed.days * DAY + elapsed.seconds * 1000
     if elapsed.microseconds:
         return from_microseconds(milliseconds * 1000 + elapsed.microseconds)
     return milliseconds
+
+
+def _parse_leap_second(text: str) -> Instant | None:
+    before = parse_instant(f"{text[:17]}59{text[19:]}")
+    return None if before is None else (before // 1000 + 1) * 1000
 
 
 def _parse_distant(text: str) -> Instant | None:

@@ -1,37 +1,32 @@
-"""Broken-down local time."""
+"""Conversion of instants to Python's `datetime`, which has the calendar fields and time zones."""
 
-from meshrt.values.calendar.civil import civil_from_days, days_from_civil, to_microseconds
-lazy from meshrt.values.calendar.civil import Instant
+from datetime import UTC, datetime
+
+from meshrt.values.calendar.civil import CYCLE, DAY, MILLISECOND, days_from_civil
 
 __mesh_preemptible__ = True
 
+# These leave room for the offset of any time zone within the years 1 to 9999.
+_EARLIEST = days_from_civil(2, 1, 1) * DAY
+_LATEST = days_from_civil(9998, 1, 1) * DAY
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
-class Moment:
-    """The calendar date and time of day of an instant in some time zone.
 
-    Attributes:
-        offset: The offset from UTC in seconds, positive east of Greenwich.
-        zone: The abbreviation of the time zone, such as `CEST`.
+def to_datetime(milliseconds: int) -> tuple[datetime, int]:
+    """Return the time in UTC, and the number of years to add to its year.
+
+    A distant instant is shifted by a multiple of 400 years, to just inside the range that
+    `datetime` supports. There it has a zone's earliest or latest rules.
     """
+    cycles = 0
+    if milliseconds < _EARLIEST:
+        cycles = (milliseconds - _EARLIEST) // CYCLE
+    elif milliseconds >= _LATEST:
+        cycles = (milliseconds - _LATEST) // CYCLE + 1
+    return _EPOCH + MILLISECOND * (milliseconds - cycles * CYCLE), cycles * 400
 
-    __slots__ = (
-        *("day", "days", "hour", "microsecond", "minute", "month", "offset", "second", "year"),
-        "zone",
-    )
 
-    def __init__(self, instant: Instant, offset: int = 0, zone: str = "UTC") -> None:
-        self.offset = offset
-        self.zone = zone
-        seconds, self.microsecond = divmod(to_microseconds(instant), 1_000_000)
-        self.days, seconds = divmod(seconds + offset, 86_400)
-        self.year, self.month, self.day = civil_from_days(self.days)
-        self.hour, self.minute, self.second = seconds // 3600, seconds // 60 % 60, seconds % 60
-
-    @property
-    def weekday(self) -> int:
-        """The day of the week, from 1 (Monday) to 7 (Sunday)."""
-        return (self.days + 3) % 7 + 1
-
-    @property
-    def day_of_year(self) -> int:
-        return self.days - days_from_civil(self.year, 1, 1) + 1
+def utc_offset(time: datetime) -> int:
+    """Return the offset from UTC in seconds, which is positive east of Greenwich."""
+    offset = time.utcoffset()
+    return 0 if offset is None else offset.days * 86400 + offset.seconds
