@@ -18,7 +18,7 @@ from meshrt.system.descriptors import real_cause
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import from_os, to_os, with_slashes
-from meshrt.values import Err, List, Ok, Panic, Variant
+from meshrt.values import Err, List, Panic, Variant
 from meshrt.values.byte_order_mark import without_mark
 from meshrt.values.collections.iter import Iter
 lazy from meshrt.system.line_reader import LineReader, read_lines
@@ -172,7 +172,7 @@ def exists(path: str) -> bool:
 
     Example: File.exists("notes.txt")  # => true
     """
-    return attempt(_stat, path).__class__ is Ok
+    return OFFLOAD.wait(_mode, path) is not None
 
 
 @mesh("File.is_dir", "(String) -> Bool", parks=True, reads=True)
@@ -181,8 +181,14 @@ def is_directory(path: str) -> bool:
 
     Example: File.is_dir("notes.txt")  # => false
     """
-    stat_result = attempt(_stat, path)
-    return stat_result.__class__ is Ok and S_ISDIR(stat_result._0.st_mode)
+    return S_ISDIR(OFFLOAD.wait(_mode, path) or 0)
+
+
+def _mode(path: str) -> int | None:
+    try:
+        return _stat(path).st_mode
+    except OSError, ValueError:
+        return None
 
 
 def _stat(path: str) -> os.stat_result:

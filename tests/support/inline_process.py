@@ -19,6 +19,11 @@ class Inline:
 ME: Any = Inline()
 
 
+def in_place(me: Inline, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
+    """Replace `thread_offload.in_pool`, and run the call directly."""
+    return me.trio(None, function, *arguments)
+
+
 def result_of(steps: Generator[Any, Any, Any]) -> Any:
     with pytest.raises(StopIteration) as stop:
         next(steps)

@@ -9,14 +9,16 @@ import os
 import stat
 import sys
 from collections.abc import Generator
+from contextlib import ExitStack
 from copy import copy
 from io import FileIO
 from typing import Any, BinaryIO, Final
 from urllib.parse import quote, unquote_to_bytes
 
-from trio import to_thread
-
 from meshrt.library.functions import parks
+from meshrt.process.core.quiescence import when_quiescent
+from meshrt.process.core.reason import ExitSignal
+from meshrt.process.scheduling.thread_offload import in_pool
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.platforms import require_posix
@@ -133,23 +135,44 @@ class FileResponse(Deferred):
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
         """Send the requested part of the file, or an error if the file cannot be opened."""
+        opened = ExitStack()
         try:
-            file, version = yield from me.trio(to_thread.run_sync, _open, self._path, self._root)
+            is_closed = yield from self._respond(me, connection, request, opened)
+        except ExitSignal:
+            # A thread may still open or read the file, so its descriptor must not be reused yet.
+            when_quiescent(me, lambda _process: opened.close())
+            raise
+        except BaseException:
+            opened.close()
+            raise
+        opened.close()
+        return is_closed
+
+    def _respond(
+        self, me: Process, connection: HttpConnection, request: Request, opened: ExitStack
+    ) -> Generator[Any, Any, bool]:
+        """Do the work of `follow`, and leave it to `opened` to close the file."""
+
+        def open_file() -> tuple[BinaryIO, Version]:
+            file, version = _open(self._path, self._root)
+            return opened.enter_context(file), version
+
+        try:
+            file, version = yield from in_pool(me, open_file)
         except (OSError, ValueError) as error:
             connection.respond(request, self._failure(_status_of(error)))
             return False
-        with file:
-            response, part = self._select(request, version)
-            if part is None:
-                if response.status == 200:
-                    response.body = yield from me.trio(to_thread.run_sync, _pack, file)
-                connection.respond(request, response)
-                return False
-            first, end = part
-            connection.send(start_of(response, request, f"Content-Length: {end - first}"))
-            if request.head.method != "HEAD":
-                yield from self._send(me, connection, file, first, end)
-            return connection.closed
+        response, part = self._select(request, version)
+        if part is None:
+            if response.status == 200:
+                response.body = yield from in_pool(me, _pack, file)
+            connection.respond(request, response)
+            return False
+        first, end = part
+        connection.send(start_of(response, request, f"Content-Length: {end - first}"))
+        if request.head.method != "HEAD":
+            yield from self._send(me, connection, file, first, end)
+        return connection.closed
 
     def _select(
         self, request: Request, version: Version
@@ -197,7 +220,7 @@ class FileResponse(Deferred):
     ) -> Generator[Any, Any]:
         while first < end and not connection.closed:
             size = min(_CHUNK_SIZE, end - first)
-            data = yield from me.trio(to_thread.run_sync, _read, file, first, size)
+            data = yield from in_pool(me, _read, file, first, size)
             if not data:
                 # The file was truncated. Closing shows the client that the body is incomplete.
                 connection.close()
@@ -306,7 +329,7 @@ class Folder:
         checked = parts[1:] if parts[0] == _WELL_KNOWN else parts
         if "\0" in name or "\\" in name or any(part.startswith(".") for part in checked):
             return plain(404)
-        resolved_file = yield from me.trio(to_thread.run_sync, self._find, parts)
+        resolved_file = yield from in_pool(me, self._find, parts)
         if resolved_file is None:
             return plain(404)
         response: Response = resolved_file[0]

@@ -2,12 +2,15 @@
 
 import threading
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from meshrt.process.scheduling import thread_offload, thread_pool
 from meshrt.system.handover import FOREVER, NOTHING, Handover, timeout_of
+from meshrt.web.http import static_files
+from tests.support.blocked_call import BlockedCall
 
 Program = Callable[..., Any]
 
@@ -235,3 +238,35 @@ def main(me):
 """
     ran = program(IMPORTS + source, refusals=refusals)
     assert ran.log == [("can't start new thread", 0), 0]
+
+
+def test_killed_request_closes_its_file_after_the_thread_has_returned(
+    program: Program, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    (path := tmp_path / "a.txt").write_text("tea")
+    blocked, files = BlockedCall(), []
+
+    def read(file: Any, *_arguments: object) -> None:
+        files.append(file)
+        blocked()
+
+    monkeypatch.setattr(static_files, "_read", read)
+    source = """
+from types import SimpleNamespace
+from meshrt.process.core.quiescence import await_quiescence
+from meshrt.web.http.request_parser import Head, Request
+
+def main(me):
+    request = Request(Head("GET", "/"), None)
+    child = spawn(response.follow, SimpleNamespace(send=len, closed=False), request)
+    yield from blocked.await_start(me)
+    child.exit(me, KILLED, linked=False)
+    while child.alive:
+        yield from me.sleep(1)
+    log.append(files[0].closed)
+    blocked.released.set()
+    yield from await_quiescence(me, child)
+    log.append(files[0].closed)
+"""
+    response = static_files.FileResponse(str(path))
+    assert program(source, response=response, blocked=blocked, files=files).log == [False, True]

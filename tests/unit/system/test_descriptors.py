@@ -25,7 +25,7 @@ from meshrt.web.http.response import Response
 from meshrt.web.http.static_files import FileResponse, Folder
 from meshrt.web.http.uploads import Upload
 from tests.support.descriptors import no_free_descriptors
-from tests.support.inline_process import ME, result_of
+from tests.support.inline_process import ME, in_place, result_of
 
 TOO_MANY = os.strerror(errno.EMFILE)
 OS_ERROR = f"{TOO_MANY} (os error {errno.EMFILE})"
@@ -40,7 +40,10 @@ def test_connection_limit_leaves_a_reserve(
     assert connection_limit() == limit
 
 
-def test_static_file_gets_status_503_that_is_not_cached(tmp_path: Path) -> None:
+def test_static_file_gets_status_503_that_is_not_cached(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.web.http.static_files.in_pool", in_place)
     (tmp_path / "a.txt").touch()
     request: Any = SimpleNamespace(head=SimpleNamespace(path="/a.txt", fields={}))
     sent: list[Response] = []

@@ -7,8 +7,13 @@ from typing import Any
 import pytest
 
 from meshrt.web.http.static_files import Folder
-from tests.support.inline_process import ME, result_of
+from tests.support.inline_process import ME, in_place, result_of
 from tests.support.project_files import write_files
+
+
+@pytest.fixture(autouse=True)
+def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("meshrt.web.http.static_files.in_pool", in_place)
 
 
 def status_of(folder: Path, path: str) -> int:
