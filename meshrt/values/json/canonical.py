@@ -11,7 +11,7 @@ lazy from typing import Any
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, join, sorted_in_chunks
 from meshrt.values.json.encode import json_float, json_string
-from meshrt.values.json.numerals import Numeral, canonical_numeral, plain_float
+from meshrt.values.json.numerals import Numeral, canonical_numeral
 
 __mesh_preemptible__ = True
 
@@ -21,18 +21,17 @@ _PARSED = frozenset({dict, list, str, int, Numeral, bool, NoneType})
 _PIECES = 16
 
 # The encoder cannot write text verbatim. A numeral is therefore written as a string inside this
-# wrapper, which is then removed. Valid JSON cannot contain the wrapper, not even in a string.
-_WRAPPER_START, _WRAPPER_END = '{"":NaN,"n":"', '"}'
+# wrapper, which is then removed. Valid JSON cannot contain either half, not even in a string.
+_WRAPPER_START, _WRAPPER_END = '["",NaN,"', '",NaN,""]'
 _NAN = float("nan")
 
 
-def _encodable(numeral: Numeral) -> object:
-    number = plain_float(numeral)
-    return {"": _NAN, "n": canonical_numeral(numeral)} if number is None else number
+def _wrapped(numeral: Numeral) -> tuple[object, ...]:
+    return "", _NAN, canonical_numeral(numeral), _NAN, ""
 
 
 # The last three arguments are `sort_keys`, `skipkeys` and `allow_nan`.
-_encode = make_encoder(None, _encodable, json_string, None, ":", ",", True, False, True)
+_encode = make_encoder(None, _wrapped, json_string, None, ":", ",", True, False, True)
 
 
 def canonical(tree: Any) -> str:
@@ -60,11 +59,7 @@ def canonical(tree: Any) -> str:
 
 def canonical_at_once(tree: Any) -> str:
     """Serialize a short result of the parser like `canonical`, without preemption."""
-    text = "".join(_encode(tree, 0))
-    if _WRAPPER_START not in text:
-        return text
-    first, *others = text.split(_WRAPPER_START)
-    return first + "".join([other.replace(_WRAPPER_END, "", 1) for other in others])
+    return "".join(_encode(tree, 0)).replace(_WRAPPER_START, "").replace(_WRAPPER_END, "")
 
 
 def _fits_one_call(tree: Any) -> bool:

@@ -37,23 +37,21 @@ def exact_int(numeral: Numeral) -> int | None:
     return number if INT_MIN <= number <= INT_MAX else None
 
 
-def plain_float(numeral: Numeral) -> float | None:
-    """Return a Float whose `repr` is the canonical form of `numeral`, for most short numerals."""
-    if len(numeral) > _FLOAT_DIGITS:
-        return None
-    number = float(numeral)
-    # Outside this range, `repr` has an exponent.
-    return number if 1e-4 <= abs(number) < 1e16 or not numeral.strip(b"-0.") else None
-
-
 def canonical_numeral(numeral: Numeral) -> str:
     """Return the shortest form of the nearest Float if that is exact, and otherwise `numeral`.
 
     An integer of more than 64 bits is never rewritten.
     """
     text = numeral.decode()
+    if "e" not in text and "E" not in text and text != "-0":
+        # The nearest Float has this very form if it is exact, unless it is small enough to have an
+        # exponent or the text has trailing zeros.
+        if "." not in text or (text[-1] != "0" and "0.00000" not in text):
+            return text
+        if len(text) <= _FLOAT_DIGITS:
+            return json_float(float(text))
     number = float(text)
-    if number - number != 0 or (len(text) > _FLOAT_DIGITS and text.lstrip("-").isdigit()):
+    if number - number != 0:
         return text
     shortest = json_float(number)
     return shortest if shortest == text or _normalize(shortest) == _normalize(text) else text
