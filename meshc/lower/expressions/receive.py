@@ -2,6 +2,7 @@
 
 import ast
 
+from meshc.lower.constants import module_constant
 from meshc.lower.core import Destination, Local, Lowerer, Statements
 from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.decision_tree import Arm, Choice, Row, Tree
@@ -11,9 +12,14 @@ from meshc.lower.matching.strategy import build_decision_tree, expand_arm
 from meshc.lower.matching.system_messages import OF_MESSAGE_TYPE, conditional_arms, discarded_kinds
 from meshc.lower.pyast.facts import MailboxScan
 from meshc.syntax import tree
+from meshc.syntax.walk import children, preorder
 from meshc.types.matching.system_messages import alternatives, system_kinds
+from meshc.types.terms.term import built_in_name
 
 _SYSTEM_MESSAGES = "meshrt.process.core.system_messages"
+
+# The types whose operators never call the program's code.
+_SCALARS = ("Int", "Float", "String", "Bool", "Atom")
 
 
 def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) -> None:
@@ -242,7 +248,9 @@ def _select(
     unwrap = arms.unwrap()
     tests, bodies = _tests(f, arms, arm, dest)
     none = py.constant(None)
-    first = py.assign(passed, py.call(_me(f, "skip"), [py.name(message)]))
+    is_fixed = all(_depends_only_on_message(f, source_arm) for source_arm in node.arms)
+    site = [_new_site(f)] if is_fixed else []
+    first = py.assign(passed, py.call(_me(f, "skip"), [py.name(message), *site]))
     another = py.change(py.name(passed), "append", [py.name(message)])
     out.append(py.assign(passed, none))
     loop: Statements = [
@@ -255,7 +263,7 @@ def _select(
     out.append(MailboxScan(**vars(py.forever(loop))))
     if node.timeout is not None:
         out.append(py.expression(py.call(_me(f, "stop_timer"), [])))
-    restore_skipped = py.expression(py.call(_me(f, "restore_skipped"), [py.name(passed)]))
+    restore_skipped = py.expression(py.call(_me(f, "restore_skipped"), [py.name(passed), *site]))
     out.append(py.if_(py.compare(py.name(passed), "is not", none), [restore_skipped]))
     out.append(py.if_(py.name(queued), [_charge_budget(f)]))
     after: Statements = []
@@ -265,6 +273,35 @@ def _select(
         out.extend(bodies[0])
     else:
         out.extend(run_chosen(f, arm, bodies, after))
+
+
+def _new_site(f: Lowerer) -> ast.expr:
+    """Return an object that identifies a `receive` (`meshrt.process.core.indexed_mailbox`)."""
+    key = f"receive {len(f.module.constants)}"
+    return module_constant(f, key, "receive_site", f.py.call("object", []))
+
+
+def _depends_only_on_message(f: Lowerer, arm: tree.Arm) -> bool:
+    """Return whether an arm that has rejected a message is certain to reject it again."""
+    if arm.guard is None:
+        return True
+    bound = {
+        part.name
+        for part in preorder(arm.pattern)
+        if isinstance(part, tree.PName | tree.PAs) and not f.ref(part)
+    }
+
+    def is_fixed(node: tree.Node) -> bool:
+        match node:
+            case tree.Name():
+                return node.name in bound
+            case tree.Unary() | tree.Binary():
+                return all(built_in_name(f.type_of(part)) in _SCALARS for part in children(node))
+            case tree.Int() | tree.Float() | tree.String() | tree.Bool() | tree.Atom():
+                return True
+        return isinstance(node, tree.Field)
+
+    return all(map(is_fixed, preorder(arm.guard)))
 
 
 class _MessageTree(Tree):

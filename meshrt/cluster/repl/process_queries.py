@@ -21,7 +21,7 @@ def run_command(session: Process, tracer: Tracer, command: str, argument: str) -
         texts = (format_value(content_of(message)) for message in session.mailbox)
         return "".join(f"{safe_line(text)}\n" for text in texts) or "No messages.\n"
     if command == "flush":
-        count = len(session.mailbox)
+        count = len(session.plain_mailbox())
         for _ in range(count):
             # Unlike `clear`, this lets a paused socket continue.
             session.mailbox.popleft()

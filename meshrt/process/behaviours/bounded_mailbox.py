@@ -44,7 +44,7 @@ class BoundedMailbox(CustomMailbox):
     """
 
     def __init__(self, process: Process) -> None:
-        previous = process.mailbox
+        previous = process.plain_mailbox()
         super().__init__(previous)
         self.process = process
         self.limit: float = getattr(previous, "limit", inf)

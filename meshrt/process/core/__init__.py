@@ -5,6 +5,7 @@ process         local processes
 key_pid         the pid of a key of a sharded service
 key_role        the interface of a key's process for lower layers
 mailbox         empty and closed mailboxes
+indexed_mailbox mailboxes in which a selective `receive` resumes its scan
 dead_letters    the count and the log of undeliverable messages
 system_messages the notifications that the runtime sends to a process
 reason          exit reasons and `ExitSignal`

@@ -6,7 +6,8 @@ is not subclassed by default, because that would slow down its method calls. A p
 exited has the mailbox `CLOSED`, which discards messages.
 
 A selective receive pops messages until one matches, and then restores the others in order. It does
-not scan the deque in place, because indexing into a deque takes linear time.
+not scan the deque in place, because indexing into a deque takes linear time. A process that
+skips many messages gets an `indexed_mailbox`.
 """
 
 from collections import deque

@@ -56,7 +56,7 @@ class Meter:
         # The mailbox is first, because `receive` keeps the skipped messages in a variable.
         seen: dict[int, object] = {}
         mailbox = await self.size(
-            [queue for queue in (process.mailbox, process.skipped) if queue], seen
+            [queue for queue in (process.plain_mailbox(), process.skipped) if queue], seen
         )
         return {"state": await self.size(_state(process), seen), "mailbox": mailbox}
 

@@ -67,3 +67,40 @@ def test_statements_have_the_line_numbers_of_their_source() -> None:
 def test_parameter_of_a_remote_entry_point_does_not_shadow_its_function() -> None:
     module = emitted_module("pub fn arg1(n :: Int) = n\nactor idle() do () end\n")
     assert "lambda me, arg1_2: arg1(arg1_2)" in ast.unparse(module)
+
+
+@pytest.mark.parametrize(
+    ("arm", "has_site"),
+    [
+        ("Job(_, 1)", True),
+        ("Job(_, n) when n % 2 == 0 and not (n > 9)", True),
+        ('Job(task, _) when task.name == "a"', True),
+        ("Job(_, limit) when limit > 3", True),
+        ("Job(_, n) when n > limit", False),
+        ("Job(_, n) when is_due(n)", False),
+        ("Job(task, _) when task == task", False),
+    ],
+)
+def test_receive_has_a_site_only_if_its_arms_depend_only_on_the_message(
+    arm: str, has_site: bool
+) -> None:
+    text = f"""
+struct Task do
+  name :: String
+end
+type Message do
+  Job(Task, Int)
+  Stop
+end
+fn is_due(n :: Int) -> Bool = n > 3
+actor worker(limit :: Int) do
+  receive do
+    Stop -> ()
+    {arm} -> ()
+  end
+end
+fn main() do
+  spawn(worker, 1)
+end
+"""
+    assert ("receive_site" in ast.unparse(emitted_module(text))) == has_site
