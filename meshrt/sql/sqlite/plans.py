@@ -118,7 +118,8 @@ class Plans(dict[str, Plan]):
 
     def classify(self, form: Form, parameters: int) -> Effort:
         """Set and return the effort of a form with so many parameters. Raises `sqlite3.Error`."""
-        # SQLite does not recompile a cached EXPLAIN for a new schema, so each has another text.
+        # Each EXPLAIN has another text, to bypass the statement cache of `sqlite3`. SQLite does not
+        # recompile one for a new schema, and would read freed memory.
         sql = f"/* {next(self._serial_numbers)} */ {form.text}"
         try:
             form.effort = effort_of(self._connection, sql, parameters, self._sequences)

@@ -4,9 +4,9 @@ The program (https://sqlite.org/opcode.html) includes what the text does not sho
 foreign keys and the choice of indexes. It decides whether the statement may run in the scheduler's
 thread, which it must not hold for long.
 
-A query can be interrupted and repeated in another thread. A write cannot: an interrupt rolls back
-its whole transaction, and can even be reported after the commit. So a write qualifies only if its
-program has no loop over stored rows, like `INSERT … VALUES (?)` or an UPDATE by a unique key.
+A query can be interrupted and repeated in another thread. A write in a transaction cannot, because
+the interrupt rolls the transaction back. It qualifies only if its program has no loop over stored
+rows, like `INSERT … VALUES (?)` or an UPDATE by a unique key.
 """
 
 import sqlite3
@@ -41,6 +41,8 @@ class Effort(Enum):
     """Its text limits the number of rows that it visits."""
     INTERRUPTIBLE = auto()
     """It only reads, in short steps."""
+    REVERSIBLE = auto()
+    """It writes in short steps, which an interrupt rolls back with the rest of the transaction."""
     UNBOUNDED = auto()
 
 
@@ -72,8 +74,11 @@ def effort_of(connection: sqlite3.Connection, sql: str, parameters: int, sequenc
     )
     if _is_bounded(program, sequences, may_violate_key):
         return Effort.BOUNDED
-    writes = "Transaction" in opcodes
-    return Effort.UNBOUNDED if writes else Effort.INTERRUPTIBLE
+    if "Transaction" not in opcodes:
+        return Effort.INTERRUPTIBLE
+    is_main = all(each.p1 == 0 for each in program if each.opcode == "Transaction")
+    has_journal = connection.execute("PRAGMA main.journal_mode").fetchall() != [("off",)]
+    return Effort.REVERSIBLE if is_main and has_journal else Effort.UNBOUNDED
 
 
 def _is_bounded(program: list[_Instruction], sequences: int, may_violate_key: bool) -> bool:

@@ -3,6 +3,8 @@
 import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import closing
+from itertools import count
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -55,7 +57,7 @@ def pair(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Datab
 
 
 @pytest.mark.parametrize(
-    ("sql", "count"),
+    ("sql", "rows"),
     [
         (INSERT, 1),
         ("; INSERT INTO t (name) VALUES (lower('C')) RETURNING *", 1),
@@ -70,9 +72,9 @@ def pair(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Datab
     ],
 )
 def test_write_without_a_loop_over_stored_rows_runs_inline(
-    memory: Database, sql: str, count: int
+    memory: Database, sql: str, rows: int
 ) -> None:
-    assert memory.execute_inline(sql, ()) == Ok(count)
+    assert memory.execute_inline(sql, ()) == Ok(rows)
 
 
 @pytest.mark.parametrize(
@@ -107,7 +109,7 @@ def test_statement_that_may_be_slow_is_not_started(memory: Database, sql: str) -
 
 
 def test_write_with_nested_loops_over_lists_is_not_started(memory: Database) -> None:
-    run(memory, "CREATE TABLE grid (x, y, n, PRIMARY KEY (x, y)) WITHOUT ROWID")
+    run(memory, "CREATE TABLE grid (x, y, n, PRIMARY KEY (x, y)) WITHOUT ROWID", "BEGIN")
     sql = "UPDATE grid SET n = 0 WHERE x IN (1, 2, 3) AND y IN (1, 2, 3)"
     assert memory.execute_inline(sql, ()) is None
 
@@ -123,11 +125,11 @@ def test_settings_that_add_a_loop_take_effect(memory: Database) -> None:
         "DELETE FROM parent WHERE id = 7",
         "INSERT INTO parent VALUES (2, 2) RETURNING *",
     )
-    run(memory, "PRAGMA foreign_keys = OFF")
+    run(memory, "PRAGMA foreign_keys = OFF", "BEGIN")
     assert memory.execute_inline(delete, ()) == Ok(0)
-    run(memory, "PRAGMA foreign_keys = ON")
+    run(memory, "COMMIT", "PRAGMA foreign_keys = ON", "BEGIN")
     assert memory.execute_inline(delete, ()) is None
-    run(memory, "BEGIN", "PRAGMA defer_foreign_keys = ON")
+    run(memory, "PRAGMA defer_foreign_keys = ON")
     assert memory.execute_inline(insert, ()) is None
 
 
@@ -279,3 +281,66 @@ def test_sqlite_rolls_back_the_transaction_of_an_interrupted_write() -> None:
                 "WITH s(i) AS (SELECT 1 UNION ALL SELECT i FROM s) INSERT INTO t SELECT i FROM s"
             )
         assert not connection.in_transaction
+
+
+def test_short_loop_in_memory_is_committed_inline(memory: Database) -> None:
+    assert memory.execute_inline("UPDATE t SET at = 7 WHERE n = 1", ()) == Ok(2)
+    assert not memory.in_transaction
+    assert memory.select("SELECT sum(at) AS s FROM t", ()) == (["s"], [(14,)])
+
+
+@pytest.mark.parametrize("returning", ["", " RETURNING id"])
+def test_write_that_is_interrupted_at_any_point_has_no_effect(
+    memory: Database, returning: str
+) -> None:
+    sql = f"UPDATE t SET n = n + 1{returning}"
+    memory.select_inline(sql, ())
+
+    def interrupt() -> bool:
+        nonlocal steps_left
+        steps_left -= memory._until != inf
+        return steps_left < 0 and memory._until != inf
+
+    memory._connection.set_progress_handler(interrupt, 1)
+    for steps in count():
+        steps_left = steps
+        memory._plans[sql]._unchanged.slow_until = 0.0
+        result = memory.select_inline(sql, ())
+        assert not memory.in_transaction
+        n = 2 if result is None else 3
+        assert memory.select("SELECT n FROM t", ()) == (["n"], [(n,), (n,)])
+        if result is not None:
+            break
+    assert steps > 10
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "UPDATE OR FAIL t SET name = 'c'",
+        "UPDATE OR ABORT t SET name = 'c'",
+        "UPDATE OR ROLLBACK t SET name = 'c'",
+        "INSERT INTO late SELECT id FROM t",
+    ],
+)
+def test_failing_loop_in_memory_has_the_same_effect_inline(sql: str) -> None:
+    late = "CREATE TABLE late (id REFERENCES parent DEFERRABLE INITIALLY DEFERRED)"
+    found = []
+    for method in (Database.execute, Database.execute_inline):
+        with closing(Database(":memory:", strict=True)) as database:
+            run(database, *SCHEMA, late)
+            error = method(database, sql, ())
+            assert isinstance(error, Err)
+            assert not database.in_transaction
+            found.append(
+                (error, database.select("SELECT name FROM t UNION SELECT * FROM late", ()))
+            )
+    assert found[0] == found[1]
+
+
+def test_loop_without_a_journal_is_not_started(memory: Database) -> None:
+    run(memory, "PRAGMA journal_mode = OFF")
+    assert memory.execute_inline("UPDATE t SET at = 7", ()) is None
+    run(memory, "PRAGMA journal_mode = MEMORY", "CREATE TEMP TABLE notes (n)")
+    run(memory, "PRAGMA temp.journal_mode = OFF")
+    assert memory.execute_inline("UPDATE notes SET n = 7", ()) is None
