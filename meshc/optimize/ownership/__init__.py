@@ -17,6 +17,8 @@ cfg_builder        the control-flow graph of a function
 liveness           backward analysis of the values that a function or its callers read again
 sharing            forward analysis of the values that are shared
 linked_flows       analyses the functions of several modules together
+failures           the steps after which a panic is possible
+service_state      in-place updates of the tables in the state of a plain service
 rewrite            rewrites updates of uniquely owned values
 dict_updates       map and set updates as statements on a dict
 """

@@ -11,6 +11,7 @@ from meshc.lower.pyast.option_result import succeeds, variant_test
 from meshc.lower.pyast.queries import is_small_count, loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of
+from meshc.optimize.ownership.failures import may_fail, may_fail_to_iterate
 from meshc.optimize.ownership.known_calls import (
     CONSTRUCTOR_METHODS,
     MERGES,
@@ -32,6 +33,7 @@ from meshc.optimize.ownership.ops import (
     Flow,
     Key,
     MapGet,
+    MayFail,
     Move,
     Path,
     Read,
@@ -115,6 +117,11 @@ class _Builder:
         self._jump_to(head)
         self._ends = self._loops.pop()[1]
 
+    def _mark_failure(self, is_possible: bool = True) -> None:
+        is_marked = len(self._ends) == 1 and isinstance(self._ends[0], MayFail)
+        if is_possible and self._calls.marks_failures and not is_marked:
+            self._add(MayFail(None))
+
     def _borrow(self, path: Path | None, site: ast.AST | None = None) -> None:
         if path is not None:
             self._add(Read(None, path, site))
@@ -173,9 +180,11 @@ class _Builder:
                 self._ends = []
             case ast.AugAssign(target, _, value):
                 self._escape(value)
+                self._mark_failure(may_fail(node, self._calls))
                 self._store(target, None)
             case ast.Raise():
                 self._escape_children(node)
+                self._mark_failure()
                 self._ends = []
             case ast.Expr() | ast.Delete() | ast.Pass() | ast.Import():
                 self._escape_children(node)
@@ -229,6 +238,7 @@ class _Builder:
             self._move(None, path)
             path = None
         head = self._add(Step(None) if path is None else Read(None, path))
+        self._mark_failure(may_fail_to_iterate(items))
         self._store(target, None)
         self._repeat(head, [head], body)
 
@@ -304,6 +314,11 @@ class _Builder:
 
     def _path(self, node: ast.expr) -> Path | None:
         """Evaluate an expression and return its access path, without reading that path."""
+        path = self._evaluate(node)
+        self._mark_failure(self._calls.marks_failures and may_fail(node, self._calls))
+        return path
+
+    def _evaluate(self, node: ast.expr) -> Path | None:
         match node:
             case ast.Name(name):
                 return self._name(name)
@@ -428,18 +443,17 @@ class _Builder:
 
     def _method(self, node: ast.Call, method: Operation) -> Path | None:
         name, args = method.attr, node.args
+        is_keyed = isinstance(method, KeyedOperation)
         if name == "get" and len(args) == 2:
             return self._get(node, method.value, *args)
         if name == "put":
             path = self._with_arguments(method.value, args[:1])
             value = self._stored_value(args[1])
             # Only native keys are certain to equal themselves.
-            key = self._same_key(args[0]) if isinstance(method, KeyedOperation) else None
-            return path and self._result(Update(None, path, key, {VALUES: value}, node))
+            key = self._same_key(args[0]) if is_keyed else None
+            return path and self._result(Update(None, path, key, {VALUES: value}, node, is_keyed))
         path = self._with_arguments(method.value, args)
-        if name == "with_values" or (
-            name in ("difference", "intersection") and isinstance(method, KeyedOperation)
-        ):
+        if name == "with_values" or (name in ("difference", "intersection") and is_keyed):
             self._borrow(path)
             return self._result(Construct(None, {VALUES: None}))
         if name == "take" and is_small_count(args[0]):
@@ -449,8 +463,8 @@ class _Builder:
             return None
         is_added = name == "concat" and is_worth_adding(args[0])
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or is_added:
-            return self._result(Update(None, path, None, {}, node))
-        if name in MERGES and isinstance(method, KeyedOperation):
+            return self._result(Update(None, path, None, {}, node, is_keyed))
+        if name in MERGES and is_keyed:
             return self._result(Update(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
             self._borrow(path)

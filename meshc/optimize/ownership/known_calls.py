@@ -52,6 +52,8 @@ class KnownCalls:
         )
         # With a user-defined iterator, a loop may pass its iterable to an impl that retains it.
         self.loops_only_read = not (module.has_impl("Iterable") or module.has_impl("Iterator"))
+        # Failures matter only for the state of a service.
+        self.marks_failures = module.effects.uses_processes
         self._types = module.value_types
 
     def is_scalar(self, node: ast.expr) -> bool:

@@ -26,6 +26,12 @@ UNKNOWN_FIELDS = "#"
 EXCEPT = "-"
 """The path label, after `VALUES`, that excludes the value for the key that follows."""
 
+CLAIMED = "~"
+"""The start of a path label that marks a part of a service's state, which may have aliases.
+
+The label of a table continues with the name of its `Claim`.
+"""
+
 Key = tuple[str, ...]
 """The syntactic form of a map key, as tokens: variables, field accesses, constants and
 parentheses.
@@ -81,13 +87,27 @@ class MapGet(Step):
 class Update(Step):
     """An instruction that creates a new version of a collection.
 
-    `parts` are inserted into it, under `key` if it is a map.
+    `parts` are inserted into it, under `key` if it is a map. `is_keyed` is true if it changes one
+    native key of a table.
     """
 
     path: Path
     key: Key | None
     parts: dict[str, str | None]
     site: ast.AST
+    is_keyed: bool = False
+
+
+@dataclass(slots=True, eq=False)
+class Claim(Step):
+    """An instruction that claims a table of a service's state. `site` is its expression."""
+
+    site: ast.AST
+
+
+@dataclass(slots=True, eq=False)
+class MayFail(Step):
+    """A point at which the function may panic. Only programs with processes have these."""
 
 
 @dataclass(slots=True, eq=False)

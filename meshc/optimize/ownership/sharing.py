@@ -4,19 +4,26 @@ The abstract value is a *sharing*: the set of paths within a value that may be a
 everything under those paths. A parameter's sharing is the union over all arguments passed to it,
 and a call's sharing is the union over all returns of the callee. The analysis starts by assuming
 that nothing is shared and iterates to a fixed point.
+
+A part of a service's state has a path that starts with `CLAIMED`. It may have aliases, so its only
+sites are updates that check for those at run time (`meshc.optimize.ownership.service_state`).
 """
 
 import ast
 from collections.abc import Iterable, Mapping
 from dataclasses import field
+from functools import cached_property
 
 from meshc.lower.pyast.option_result import ERR
+from meshc.optimize.ownership.failures import steps_before_failure
 from meshc.optimize.ownership.liveness import Liveness, is_entry_live, is_live
 from meshc.optimize.ownership.ops import (
+    CLAIMED,
     UNKNOWN_FIELDS,
     VALUES,
     Branch,
     Call,
+    Claim,
     Construct,
     Flow,
     MapGet,
@@ -45,7 +52,8 @@ State = dict[str, Sharing]
 Sites = dict[ast.AST, str]
 """The nodes that update or read a uniquely owned value, each with the variable that owns it.
 
-The callee of a constructor call is a site too if its donor cannot have unknown fields.
+The callee of a constructor call is a site too if its donor cannot have unknown fields. The owner
+is `CLAIMED` for an update of a claimed table, and for each claim that such an update relies on.
 """
 
 
@@ -71,6 +79,7 @@ class _Summary:
         leaks: The parts of each argument that become shared while the caller still holds it.
         rejected: The sites that were reached with a shared value. A node may appear several
             times in the tree, and one shared occurrence disqualifies it.
+        claims: The labels of the claimed tables that reach each site.
     """
 
     parameters: dict[str, Sharing]
@@ -79,6 +88,7 @@ class _Summary:
     callers: dict[str, None] = field(default_factory=dict)
     sites: Sites = field(default_factory=dict)
     rejected: set[ast.AST] = field(default_factory=set)
+    claims: dict[ast.AST, set[str]] = field(default_factory=dict)
 
 
 class _Analysis:
@@ -106,7 +116,24 @@ class _Analysis:
             if before != (own_summary.result, own_summary.leaks):
                 # Process the callers last, because their other callees may change too.
                 self._pending = own_summary.callers | self._pending
+        self._mark_claimed_sites()
         return {name: summary.sites for name, summary in self._summaries.items()}
+
+    def _mark_claimed_sites(self) -> None:
+        used: set[str] = set()
+        for summary in self._summaries.values():
+            for site, labels in summary.claims.items():
+                if site in summary.sites:
+                    summary.sites[site] = CLAIMED
+                    used |= labels
+        for name, flow in self._flows.items() if used else ():
+            for step in flow.steps:
+                if isinstance(step, Claim) and _label_of(name, step) in used:
+                    self._summaries[name].sites[step.site] = CLAIMED
+
+    @cached_property
+    def _before_failure(self) -> set[Step]:
+        return steps_before_failure(self._flows)
 
     def _run(self, steps: list[Step], summary: _Summary) -> None:
         states = {steps[0]: {name: s for name, s in summary.parameters.items() if () not in s}}
@@ -155,8 +182,14 @@ class _Analysis:
                 return _sharing_at(state, values) | _consume_temporary(state, step.default)
             case Update():
                 before = self._take_value(state, step.path, live)
-                if self._decide(step.site, step.path, before):
+                decisive = before
+                if (claims := _claims(before)) and step.is_keyed:
+                    summary.claims.setdefault(step.site, set()).update(claims)
+                    decisive = _SHARED if step in self._before_failure else _OWNED
+                if self._decide(step.site, step.path, decisive):
                     return before | _constructor_sharing(state, step.parts)
+            case Claim():
+                return frozenset({(VALUES,), (_label_of(self._name, step),)})
             case Call():
                 return self._call(step, state, live)
             case Return():
@@ -168,6 +201,8 @@ class _Analysis:
     def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
         """Record and return whether a site uniquely owns the value at `path`."""
         summary = self._summaries[self._name]
+        if _claims(sharing):
+            sharing = _SHARED
         if () not in sharing and site not in summary.rejected:
             summary.sites[site] = path[0]
             return True
@@ -211,6 +246,15 @@ class _Analysis:
             if callee.parameters[name] != before:
                 self._pending[call.function] = None
         return callee.result
+
+
+def _label_of(function: str, claim: Claim) -> str:
+    return f"{CLAIMED}{function} {claim.target}"
+
+
+def _claims(sharing: Sharing) -> list[str]:
+    """Return the labels that mark a value as a part of a state, unless it is shared anyway."""
+    return [] if () in sharing else [path[0] for path in sharing if path[0].startswith(CLAIMED)]
 
 
 def _sharing_at(state: State, path: Path) -> Sharing:

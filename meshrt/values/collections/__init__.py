@@ -9,6 +9,7 @@ may be preempted, so moving a function between modules can change where a proces
     list_versions                  old versions of a list whose buffer has moved on
     persistent_dict                the immutable dict under Map and Set
     dict_versions, undo_log        the sharing of one dict between versions and threads
+    claimed_tables                 in-place updates of the maps and sets of a service
     custom_keys                    keys with a user-defined Hash or Eq
     unboxed                        operations on Python lists and dicts that replace Mesh
                                    collections

@@ -6,9 +6,10 @@ from random import Random
 import pytest
 
 from meshc.build.dependencies import Facts
-from meshc.optimize.ownership import sharing
+from meshc.optimize.ownership import service_state, sharing
 from tests.fuzz.differential import projects
 from tests.fuzz.differential.compare import Mismatch
+from tests.fuzz.generators.random_handlers import random_handlers
 from tests.fuzz.soundness.execution import fork_server
 from tests.support.tiers import sampled_seeds
 
@@ -41,6 +42,18 @@ def test_random_projects_expose_an_update_of_a_shared_argument(monkeypatch) -> N
     with pytest.raises(Mismatch, match="wrong result"):
         for seed in range(200):
             projects.check_random_project(Random(seed))
+
+
+def test_random_handlers_expose_a_claim_that_ignores_aliases(monkeypatch) -> None:
+    def claim(module, table):
+        py = module.python
+        function = module.runtime("meshrt.values.collections.claimed_tables", "claim_table")
+        return py.expression(py.call(function, [py.constant(True), table]))
+
+    monkeypatch.setattr(service_state, "_claim_statement", claim)
+    with pytest.raises(Mismatch, match="wrong result"):
+        for seed in range(200):
+            projects.check_project([{"main": random_handlers(Random(seed))}])
 
 
 def test_edits_expose_stale_code(monkeypatch) -> None:
