@@ -19,7 +19,7 @@ lazy import signal
 lazy import socket
 lazy import threading
 
-from meshc.optimize.linking import Linking, advance, answer, run_together
+from meshc.optimize.linking import Linking, Memo, advance, answer, run_together
 lazy from meshrt.system.cores import usable_cores
 
 MIN_SHARE_BYTES = 20_000
@@ -37,7 +37,9 @@ type Start[T] = Callable[[str], Linking[T]]
 """A function that returns a new coroutine for a name."""
 
 
-def run_in_parallel[T](start: Start[T], sizes: Mapping[str, int]) -> dict[str, T]:
+def run_in_parallel[T](
+    start: Start[T], sizes: Mapping[str, int], memo: Memo | None = None
+) -> dict[str, T]:
     """Return the result of `run_together` for the coroutines of the names in `sizes`.
 
     Args:
@@ -45,13 +47,14 @@ def run_in_parallel[T](start: Start[T], sizes: Mapping[str, int]) -> dict[str, T
             `pickle`, and any other effect of the coroutine may be lost.
         sizes: The bytes of source code that each coroutine processes. Those with 0 are never moved
             to a fork.
+        memo: The solvers' results from an earlier build.
     """
     own, *others = _shares(sizes)
     if others:
         with suppress(Exception), ExitStack() as stack:
             forks = [stack.enter_context(_fork(start, share)) for share in others]
-            return _coordinate({name: start(name) for name in own}, forks, sizes)
-    return run_together({name: start(name) for name in sizes})
+            return _coordinate({name: start(name) for name in own}, forks, sizes, memo)
+    return run_together({name: start(name) for name in sizes}, memo)
 
 
 def map_in_parallel[T](function: Callable[[str], T], sizes: Mapping[str, int]) -> dict[str, T]:
@@ -110,7 +113,10 @@ class _Channel:
 
 
 def _coordinate[T](
-    coroutines: dict[str, Linking[T]], forks: list[_Channel], order: Iterable[str]
+    coroutines: dict[str, Linking[T]],
+    forks: list[_Channel],
+    order: Iterable[str],
+    memo: Memo | None,
 ) -> dict[str, T]:
     results: dict[str, T] = {}
     replies: dict[str, Any] = dict.fromkeys(coroutines)
@@ -130,7 +136,7 @@ def _coordinate[T](
         results |= finished
         if not requests:
             return {name: results[name] for name in order}
-        answers = answer({name: requests[name] for name in order if name in requests})
+        answers = answer({name: requests[name] for name in order if name in requests}, memo)
         for fork, names in waiting.items():
             fork.send({name: answers[name] for name in names})
         forks, replies = [*waiting], {name: answers[name] for name in own}

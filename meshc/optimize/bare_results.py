@@ -20,13 +20,14 @@ passes that follow values through `Ok` and `Some`.
 
 import ast
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.facts import Field, Method
 from meshc.lower.pyast.option_result import ERR, OK, SOME, succeeds, variant_test
 from meshc.lower.pyast.rewriting import replace, with_parts
 from meshc.lower.pyast.walking import parts_of, walk
+from meshc.optimize.linking import Linking, Memo, request
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.refs import VariantRef
 from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
@@ -35,23 +36,38 @@ from meshrt.library.types import LIBRARY_TYPES
 type Successes = Mapping[str, VariantRef]
 """The functions or variables with the bare form, each with the variant that it omits."""
 
+type _Constraints = tuple[dict[str, str], list[str], list[str], dict[str, list[str]]]
+"""The variant that each function of a module can omit, or "" for an imported clone; the functions
+that it uses as values; those whose results it only tests; and those whose results each one returns.
+"""
+
 _FUNCTIONS = (ast.FunctionDef, ast.Lambda)
 
 
-def return_bare_results(module: ModuleContext, body: Statements) -> None:
-    """Rewrite the private functions that return an Option or a Result, and their callers."""
+def return_bare_results(module: ModuleContext, body: Statements) -> Linking[None]:
+    """Rewrite the known functions that return an Option or a Result, and their callers."""
     definitions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     candidates = {
         name: success
-        for name, function in module.private_functions().items()
+        for name, function in module.known_functions().items()
         if name in definitions
         and not definitions[name].decorator_list
         and (success := _omitted_variant(module, function.scheme.type))
     }
-    if not candidates:
+    if not (candidates or module.linked):
         return
     scopes = {node: list(_scopes(node)) for node in definitions.values()}
-    functions = _choose(candidates, body, [each for inner in scopes.values() for each in inner])
+    every_scope = [each for inner in scopes.values() for each in inner]
+    constraints = _constraints(module, candidates, body, every_scope)
+    if module.linked:
+        chosen = yield request(choose_bare_results, constraints)
+    else:
+        (chosen,) = choose_bare_results([constraints], Memo())
+    functions = {
+        name: OK if chosen[module.link_name(name)] == OK.name else SOME
+        for name in (*candidates, *module.linked)
+        if module.link_name(name) in chosen
+    }
     # A lambda can appear several times in the tree, and must be rewritten once.
     unique = {s.function: (s, definition) for definition, inner in scopes.items() for s in inner}
     for scope, definition in unique.values():
@@ -160,20 +176,38 @@ def _scopes(function: ast.FunctionDef | ast.Lambda) -> Iterator[_Scope]:
         yield from _scopes(inner)
 
 
-def _choose(candidates: Successes, body: Statements, scopes: list[_Scope]) -> Successes:
-    """Return the candidates that only this module's functions call, and for which the form pays."""
+def _constraints(
+    module: ModuleContext, candidates: Successes, body: Statements, scopes: list[_Scope]
+) -> _Constraints:
     others = Counter(node.id for part in body for node in walk(part) if isinstance(node, ast.Name))
     for scope in scopes:
         others.subtract(scope.calls)
-    called = {name: success for name, success in candidates.items() if not others[name]}
+    # Only the solver knows which variant an imported clone can omit.
+    known = {**dict.fromkeys(module.linked, OK), **candidates}
+    called = {name: success for name, success in known.items() if not others[name]}
     returned = {getattr(scope.function, "name", ""): scope.returned for scope in scopes}
-    wanted = [name for scope in scopes for name in sorted(scope.bare_consumers(called))]
-    chosen: dict[str, VariantRef] = {}
+    wanted = {name for scope in scopes for name in scope.bare_consumers(called) if name in called}
+    link_name = module.link_name
+    return (
+        {link_name(name): candidates[name].name if name in candidates else "" for name in known},
+        [link_name(name) for name in known if name not in called],
+        sorted(map(link_name, wanted)),
+        {link_name(name): [link_name(_callee(r)) for r in returned[name]] for name in candidates},
+    )
+
+
+def choose_bare_results(modules: Sequence[_Constraints], _memo: Memo) -> list[dict[str, str]]:
+    """Return the functions that have only known calls, and for which the bare form pays."""
+    values = {name for _, own, _, _ in modules for name in own}
+    candidates = {name: variant for own, *_ in modules for name, variant in own.items() if variant}
+    returned = {name: callees for *_, own in modules for name, callees in own.items()}
+    wanted = [name for _, _, own, _ in modules for name in own]
+    chosen: dict[str, str] = {}
     for name in wanted:
-        if name in called and name not in chosen:
-            chosen[name] = called[name]
-            wanted += map(_callee, returned[name])
-    return chosen
+        if name in candidates and name not in values and name not in chosen:
+            chosen[name] = candidates[name]
+            wanted += returned[name]
+    return [{name: chosen[name] for name in known if name in chosen} for known, *_ in modules]
 
 
 def _branches(value: ast.expr) -> list[ast.expr]:

@@ -1,4 +1,4 @@
-"""Procedure cloning: gives the program's own calls of a public function a private copy of it.
+"""Procedure cloning: redirects the program's own calls of a public function to a private copy.
 
 Unknown code, such as a Python host or another node, can call a public function with any arguments.
 The later passes must assume that these are shared and boxed, also in the function's callees. A
@@ -23,7 +23,7 @@ from meshc.lower.pyast.names import CLONE_PREFIX
 from meshc.lower.pyast.rewriting import is_name, replace, with_parts
 from meshc.lower.pyast.walking import walk
 from meshc.modules.naming import python_name
-from meshc.optimize.linking import Linking, request
+from meshc.optimize.linking import Linking, Memo, request
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.terms.term import TCon, TVar, all_subterms
 from meshc.types.typed import Function
@@ -40,6 +40,8 @@ imports.
 """
 
 _ROOT, _PUBLIC, _PRIVATE = "root", "public", "private"
+_OFFERED = "offered"
+"""The visibility of a public function in a program that expects calls from unknown code."""
 
 # The built-in types whose values the later passes can represent or update in a better way.
 _OPTIMIZED_TYPES = ("List", "Map", "Option", "Queue", "Result", "Set")
@@ -83,12 +85,18 @@ def clone_functions(module: ModuleContext, body: Statements) -> Linking[None]:
             module.exports(home_of_type)
 
 
+def controls_simulation(module: ModuleContext) -> bool:
+    """Return whether `meshrt.sim.code.linking` may run the module's code against another build.
+
+    That build may have other clones, and the values of the module's `let`s are copied to it.
+    """
+    used = {ref.function.name for ref in module.typed.refs.values() if isinstance(ref, LibraryRef)}
+    return any(name.startswith("Sim.") for name in used - {"Sim.note", "Sim.sometimes"})
+
+
 def _imported_symbols(module: ModuleContext) -> dict[str, Symbol]:
     """Return the names that a module imports from the modules whose clones it may call."""
-    used = {ref.function.name for ref in module.typed.refs.values() if isinstance(ref, LibraryRef)}
-    # A module that controls a simulation runs against other builds, which may have other clones
-    # (`meshrt.sim.code.linking`).
-    if any(name.startswith("Sim.") for name in used - {"Sim.note", "Sim.sometimes"}):
+    if controls_simulation(module):
         return {}
     sources = set(map(python_name, module.others))
     return {alias: key for key, alias in module.names.imports.items() if key[0] in sources}
@@ -107,13 +115,15 @@ def _kinds(
     module: ModuleContext, functions: Mapping[str, ast.FunctionDef]
 ) -> dict[str, tuple[str, bool]]:
     """Return the visibility of each function, and whether a clone of it can gain anything."""
+    effects = module.effects
+    public = _OFFERED if effects.has_lazy_globals or effects.sends_functions else _PUBLIC
     kinds = dict.fromkeys(functions, (_ROOT, False))
     kinds |= {cycle.name: (_PRIVATE, True) for cycle in module.cycles}
     for function in module.typed.functions:
         name = module.own_exports.names["fn", function.name, function.arity]
         if name in functions and not (function.is_started_by_runtime):
             gains = passes_data(function) and not functions[name].decorator_list
-            kinds[name] = _PUBLIC if function.public else _PRIVATE, gains
+            kinds[name] = public if function.public else _PRIVATE, gains
     return kinds
 
 
@@ -186,15 +196,19 @@ def _copy(module: ModuleContext, function: ast.FunctionDef) -> ast.FunctionDef:
 # ------------------------------------------------------------ the solver
 
 
-def plan_clones(graphs: Sequence[Mapping[Symbol, _Node]]) -> list[_Plan]:
+def plan_clones(graphs: Sequence[Mapping[Symbol, _Node]], _memo: Memo) -> list[_Plan]:
     """Choose the clones of a program from the call graph of each module."""
     nodes = {symbol: node for graph in graphs for symbol, node in graph.items()}
     roots = [symbol for symbol, (visibility, *_) in nodes.items() if visibility == _ROOT]
     known = _reachable(nodes, roots, lambda _: True)
+    offered = _separate_entries(nodes, known)
+    known |= _reachable(nodes, offered, lambda _: True)
     # A function value can have any caller, so a clone of such a function would gain little.
-    values = {value for symbol in known for value in nodes[symbol][3]}
+    values = {value for symbol in known for value in nodes[symbol][3]}.union(offered)
     single = {symbol for symbol in known if symbol in values or not nodes[symbol][1]}
-    public = [symbol for symbol, (visibility, *_) in nodes.items() if visibility == _PUBLIC]
+    public = [
+        symbol for symbol, (visibility, *_) in nodes.items() if visibility in (_PUBLIC, _OFFERED)
+    ]
     cloned = known & _reachable(nodes, public, lambda symbol: symbol not in single)
     calls = [(caller, callee) for caller in known for callee in nodes[caller][2]]
     plans: dict[str, tuple[set[str], set[str], set[str], set[Symbol]]] = {
@@ -208,6 +222,28 @@ def plan_clones(graphs: Sequence[Mapping[Symbol, _Node]]) -> list[_Plan]:
                 plans[callee[0]][2].add(callee[1])
                 plans[caller[0]][3].add(callee)
     return [(sorted(a), sorted(b), sorted(c), sorted(d)) for a, b, c, d in plans.values()]
+
+
+def _separate_entries(nodes: Mapping[Symbol, _Node], known: set[Symbol]) -> list[Symbol]:
+    """Return the functions that only unknown code calls, such as those that a library offers.
+
+    They count as roots, unless their shared arguments could reach a function that a real root uses.
+    """
+    users: dict[Symbol, list[Symbol]] = {}
+    for symbol, (_, _, callees, values) in nodes.items():
+        for used in {*callees, *values} - {symbol}:
+            users.setdefault(used, []).append(symbol)
+    harmful: set[Symbol] = set()
+    waiting = [symbol for symbol in known if nodes[symbol][1]]
+    while waiting:
+        if (symbol := waiting.pop()) not in harmful:
+            harmful.add(symbol)
+            waiting += (user for user in users.get(symbol, ()) if user not in known)
+    return [
+        symbol
+        for symbol, (visibility, *_) in nodes.items()
+        if visibility == _OFFERED and symbol not in users and symbol not in harmful
+    ]
 
 
 def _reachable(

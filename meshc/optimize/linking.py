@@ -10,16 +10,18 @@ in other OS processes. A coroutine is deterministic: the same replies lead to th
 the same code. A build can therefore replay a module from a `Transcript`.
 """
 
+import marshal
 from collections.abc import Callable, Generator, Mapping, Sequence
+from hashlib import blake2b
 from importlib import import_module
-from typing import Any
+from typing import Any, cast
 
 _PACKAGE = "meshc.optimize."
 
 type Request = tuple[tuple[str, str], Any]
 """The module and name of a solver, and the constraints of one module of the program."""
 
-type Solver = Callable[[Sequence[Any]], Sequence[Any]]
+type Solver = Callable[[Sequence[Any], Memo], Sequence[Any]]
 """A function from the constraints of some modules to their replies, in the same order."""
 
 type Linking[T] = Generator[Request, Any, T]
@@ -29,16 +31,36 @@ type Transcript = list[tuple[Request, Any]]
 """The requests of a coroutine so far, each with its reply."""
 
 
+class Memo:
+    """The solutions of subproblems, by digest. A solver runs in every build, but few parts change.
+
+    Attributes:
+        earlier: The solutions of the previous build.
+        used: The solutions that this build has needed.
+    """
+
+    def __init__(self, earlier: Mapping[bytes, object] | None = None) -> None:
+        self.earlier = earlier or {}
+        self.used: dict[bytes, object] = {}
+
+    def call[P, S](self, solve: Callable[[P], S], problem: P) -> S:
+        """Return `solve(problem)` for a pure function. `marshal` must support both values."""
+        # Later versions of the format depend on whether equal strings are the same object.
+        key = blake2b(marshal.dumps((solve.__name__, problem), 2), digest_size=16).digest()
+        self.used[key] = self.earlier[key] if key in self.earlier else solve(problem)
+        return cast("S", self.used[key])
+
+
 def request(solver: Solver, constraints: object) -> Request:
     """Return a request for `solver`, which must be a top-level function of the optimizer."""
     return (solver.__module__.removeprefix(_PACKAGE), solver.__name__), constraints
 
 
-def answer(requests: Mapping[str, Request]) -> dict[str, Any]:
+def answer(requests: Mapping[str, Request], memo: Memo | None = None) -> dict[str, Any]:
     """Return the replies to one round of requests, by module. All must name the same solver."""
     ((module, name),) = {solver for solver, _ in requests.values()}
     solver: Solver = getattr(import_module(_PACKAGE + module), name)
-    replies = solver([constraints for _, constraints in requests.values()])
+    replies = solver([constraints for _, constraints in requests.values()], memo or Memo())
     return dict(zip(requests, replies, strict=True))
 
 
@@ -56,14 +78,14 @@ def advance[T](
     return requests, results
 
 
-def run_together[T](coroutines: Mapping[str, Linking[T]]) -> dict[str, T]:
+def run_together[T](coroutines: Mapping[str, Linking[T]], memo: Memo | None = None) -> dict[str, T]:
     """Run the coroutines of some modules as one program, and return their results in order."""
     results: dict[str, T] = {}
     replies: dict[str, Any] = dict.fromkeys(coroutines)
     while replies:
         requests, finished = advance(coroutines, replies)
         results |= finished
-        replies = answer(requests) if requests else {}
+        replies = answer(requests, memo) if requests else {}
     return {name: results[name] for name in coroutines}
 
 

@@ -527,15 +527,9 @@ def library_name(f: Lowerer, function: LibraryFunction) -> str:
 
 
 def global_let(f: Lowerer, ref: GlobalRef) -> ast.expr:
-    """Return a reference to a top-level `let`.
-
-    A `let` in another module is read through the module object, because it is initialized only
-    after all imports have finished. A lazy `let` is read by calling it.
-    """
+    """Return a reference to a top-level `let`. A lazy `let` is read by calling it."""
     module = f.module
-    if ref.module == module.typed.name:
-        value = f.py.name(module.definition(ref.module, ("let", ref.name)))
-    else:
-        name = module.exports(ref.module).names[("let", ref.name)]
-        value = f.py.attribute(f.py.name(module.import_module(ref.module)), name)
+    # Unboxing chooses the representation of a `let` from the uses in its own module.
+    assert ref.module == module.typed.name, ref
+    value = f.py.name(module.definition(ref.module, ("let", ref.name)))
     return f.py.call(value, []) if module.effects.has_lazy_globals else value

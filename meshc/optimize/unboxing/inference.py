@@ -14,6 +14,7 @@ from meshc.lower.pyast.queries import is_small_count, loaded_names
 from meshc.lower.pyast.rewriting import is_name, stored_names
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.modules.naming import ENTRY
+from meshc.optimize.cloning import controls_simulation
 from meshc.optimize.linking import Linking
 from meshc.optimize.unboxing.deferred import Deferred
 from meshc.optimize.unboxing.linked_shapes import link_shapes
@@ -83,9 +84,7 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Linking[Sites]:
     # Skip unreferenced functions, since nothing would constrain their shapes.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
     followed |= module.linked.keys()
-    # The entry module is never imported, so its top-level `let`s are private. The value of a lazy
-    # `let` passes through the runtime.
-    if module.typed.name == ENTRY and not module.effects.has_lazy_globals:
+    if _has_private_lets(module):
         followed |= _lets(module)
     inference = _Inference(module, {name: Shape() for name in followed})
     for node in body:
@@ -99,6 +98,16 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Linking[Sites]:
     else:
         inference.deferred.solve()
     return inference.sites
+
+
+def _has_private_lets(module: ModuleContext) -> bool:
+    """Return whether only the module's own code reads and assigns its top-level `let`s."""
+    typed, effects = module.typed, module.effects
+    # The value of a lazy `let` passes through the runtime. The REPL assigns the `let`s of an input,
+    # and keeps those of a module when it replaces the module's code.
+    if not typed.globals or effects.has_lazy_globals or effects.is_interactive:
+        return False
+    return typed.name == ENTRY or not controls_simulation(module)
 
 
 def _lets(module: ModuleContext) -> set[str]:

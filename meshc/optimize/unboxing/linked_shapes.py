@@ -10,7 +10,7 @@ import ast
 from collections.abc import Hashable, Mapping, Sequence
 
 from meshc.optimize.cloning import Symbol
-from meshc.optimize.linking import Linking, request
+from meshc.optimize.linking import Linking, Memo, request
 from meshc.optimize.unboxing.deferred import Deferred
 from meshc.optimize.unboxing.shapes import UNKNOWN, Shape, unify
 from meshc.types.environment.refs import StructRef, VariantRef
@@ -58,7 +58,7 @@ def link_shapes(home: str, clones: Mapping[Symbol, Shape], deferred: Deferred) -
         shape.facts, shape.size = facts, size
 
 
-def solve_shapes(modules: Sequence[_Constraints]) -> list[_Solution]:
+def solve_shapes(modules: Sequence[_Constraints], _memo: Memo) -> list[_Solution]:
     """Return the final flags and size of each shape that the modules have sent."""
     graphs: list[list[Shape]] = []
     clones: dict[Symbol, Shape] = {}

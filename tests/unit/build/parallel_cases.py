@@ -26,7 +26,7 @@ ROUNDS = {"a": 0, "b": 1, "c": 2, "d": 3}
 EXPECTED = {"a": [], "b": ["bdc"], "d": ["bdc", "dc", "d"], "c": ["bdc", "dc"]}
 
 
-def join(names: Sequence[str]) -> list[str]:
+def join(names: Sequence[str], _memo: linking.Memo) -> list[str]:
     return ["".join(names)] * len(names)
 
 

@@ -14,6 +14,7 @@ from meshc.build import pipeline
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.optimize import linking
+from meshc.optimize.ownership import linked_flows
 from meshc.optimize.pipeline import ALL_PASSES
 from meshrt.system.crash.report import title
 from meshrt.values import Panic
@@ -72,9 +73,9 @@ def load(monkeypatch: pytest.MonkeyPatch) -> Loader:
     return load
 
 
-def functions(sources: Sources) -> dict[str, str]:
+def functions(sources: Sources, **options: bool) -> dict[str, str]:
     """Return the generated code of each function, by a name such as `Shelf.push`."""
-    lowered = pipeline.lower_program(pipeline.analyse_program(inputs_of(sources)))
+    lowered = pipeline.lower_program(pipeline.analyse_program(inputs_of(sources), **options))
     return {
         f"{module.name}.{node.name}": ast.unparse(node)
         for module, tree in lowered
@@ -269,9 +270,9 @@ fn main() = println("${sizes([1])}")
 def test_requests_and_replies_are_plain_data(monkeypatch: pytest.MonkeyPatch) -> None:
     answer, solvers = linking.answer, []
 
-    def checked(requests: dict[str, linking.Request]) -> object:
+    def checked(requests: dict[str, linking.Request], memo: linking.Memo | None) -> object:
         solvers.append(requests["Shelf"][0][1])
-        replies = answer(marshal.loads(marshal.dumps(requests)))
+        replies = answer(marshal.loads(marshal.dumps(requests)), memo)
         assert marshal.loads(marshal.dumps(replies)) == replies
         return replies
 
@@ -305,3 +306,87 @@ def test_calls_of_a_test_file_do_not_affect_the_other_modules() -> None:
 
     lowered(CHAIN)
     assert lowered(SHARING) == ["Main"]
+
+
+def test_edit_analyses_only_the_components_that_it_changes(monkeypatch: pytest.MonkeyPatch) -> None:
+    sources = edited(CHAIN, "main", "import Store", "import Store\nimport Tags")
+    sources["main"] += 'fn tags() = println("${Tags.add([1]).length()}")\nlet shown = tags()\n'
+    sources["tags"] = "pub fn add(tags :: List<Int>) -> List<Int> = tags.append(2)\n"
+    solve, solved = linked_flows._solve_component, []
+
+    def _solve_component(members: list[tuple[str, bytes, bool]]) -> object:
+        solved.append(members[-1][0])
+        return solve(members)
+
+    def analysed(sources: Sources) -> list[str]:
+        solved.clear()
+        Build(inputs_of(sources), ModuleStore()).compile()
+        return sorted(solved)
+
+    monkeypatch.setattr(linked_flows, "_solve_component", _solve_component)
+    assert analysed(sources) == ["mesh.store:create", "mesh.tags:add"]
+    assert analysed(edited(sources, "tags", "(2)", "(3)")) == []
+    assert analysed(edited(sources, "tags", "(2)", "(2).append(3)")) == ["mesh.tags:add"]
+
+
+def test_result_of_another_module_needs_no_allocation(load: Loader) -> None:
+    sources = {
+        "checks": """\
+pub fn positive(n :: Int) -> Int ! String = if n > 0 do Ok(n) else Err("small") end
+pub fn half(n :: Int) -> Int? = if n % 2 == 0 do Some(n / 2) else None end
+""",
+        "main": """\
+import Checks
+fn run(n :: Int) -> String do
+  let sum = Checks.positive(n).unwrap_or(-1) + Checks.half(n).unwrap_or(100)
+  "${sum} ${Checks.positive(n)} ${Checks.half(n)}"
+end
+fn main() = println(run(1))
+""",
+    }
+    code = functions(sources)
+    assert "Ok(" not in code["Checks.__clone_positive"]
+    assert "Some(" not in code["Checks.__clone_half"]
+    modules = load(sources)
+    assert [modules["main"].run(n) for n in (4, -1)] == ["6 Ok(4) Some(2)", "99 Err(small) None"]
+    assert modules["checks"].positive(4)._0 == 4
+
+
+TABLE = {
+    "primes": """\
+let primes = [2, 3, 5]
+pub fn nth(n :: Int) -> Int = primes.get(n)
+""",
+    "main": 'import Primes\nfn main() = println("${Primes.nth(1)}")\n',
+}
+
+
+def test_let_of_any_module_is_unboxed() -> None:
+    assert "List.adopt" not in functions(TABLE)["Primes.__mesh_init__"]
+
+
+@pytest.mark.parametrize(
+    "user", ["pub fn all() -> List<Int> = primes\n", "pub fn pause() = Sim.heal()\n"]
+)
+def test_let_stays_boxed_if_it_can_leave_its_module(user: str) -> None:
+    sources = TABLE | {"primes": TABLE["primes"] + user}
+    assert "List.adopt" in functions(sources)["Primes.__mesh_init__"]
+
+
+def test_let_stays_boxed_in_the_repl() -> None:
+    assert "List.adopt" in functions(TABLE, is_interactive=True)["Primes.__mesh_init__"]
+
+
+def test_library_of_a_python_host_calls_clones() -> None:
+    library = "import Store\npub fn size(n :: Int) = Store.add(Store.create(), n).items.length()\n"
+    sources = CHAIN | {"main": library}
+    code = functions(sources, needs_main=False, is_hosted=True)
+    assert "Shelf([], {})" in code["Store.__clone_create"]
+    assert "Store.__clone_create" not in functions(sources, needs_main=False)
+
+
+def test_function_for_a_python_host_leaves_the_clones_of_the_program_alone() -> None:
+    offered = "import Store\npub fn grow(shelf, n :: Int) = Store.add(shelf, n)\n"
+    code = functions(CHAIN | {"api": offered}, is_hosted=True)
+    assert "__clone_" not in code["Api.grow"]
+    assert "Shelf([], {})" in code["Store.__clone_create"]

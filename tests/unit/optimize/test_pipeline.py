@@ -14,7 +14,7 @@ from tests.support.emitted_code import emitted_module
 PROGRAM = """
 fn twice(x :: Int) = x + x
 
-fn half(x :: Int) = if x % 2 == 0 do Some(x / 2) else None end
+pub fn half(x :: Int) = if x % 2 == 0 do Some(x / 2) else None end
 
 fn flood(pid :: Pid<Int>, n :: Int, log :: String) -> String do
   if n == 0 do
