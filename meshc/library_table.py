@@ -1,7 +1,7 @@
 """The standard library as the compiler sees it: all names, but only the files that it needs.
 
-Importing the whole library, and the runtime behind it, takes as long as compiling 100 lines. The
-names are therefore cached on disk, and a file is imported when one of its functions is looked up.
+Importing the whole library and its dependencies takes as long as compiling 100 lines. The names are
+therefore cached on disk, and a file is imported when one of its functions is looked up.
 """
 
 from collections.abc import Iterator, Mapping

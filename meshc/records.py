@@ -29,7 +29,7 @@ class _DeferredMethod:
         cls, name = self._class, self._name
         # The standard library generates the method for a subclass, which inherits the fields.
         twin = type(cls.__name__, (cls,), {"__module__": cls.__module__})
-        # Only with `slots` does `__init__` assign the default of a field that is no parameter.
+        # Only with `slots` does `__init__` assign the default of a field with `init=False`.
         slots = any(not field.init for field in dataclasses.fields(cls))
         options = _NO_METHODS | {_OPTIONS[name]: True, "slots": slots}
         method = vars(dataclasses.dataclass(**options)(twin))[name]
