@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.builder import FLOAT_COMPARISONS
-from meshc.lower.pyast.facts import Method, Operation, Storage
+from meshc.lower.pyast.facts import BytesConcat, Method, Operation, Storage
 from meshc.lower.pyast.global_names import RUNTIME_NAMES
 from meshc.lower.pyast.option_result import EITHER, OK, SOME
 from meshc.lower.pyast.queries import is_pure, is_stable, is_unobservable
@@ -130,6 +130,8 @@ def inline_stdlib_call(
         value = _tag_variants(f, _expression(f, body, values))
     except _NotInlinable:
         return None
+    if function.name == "Bytes.concat" and isinstance(value, ast.BinOp):
+        return BytesConcat(**vars(value))
     if value is not None and _source(body) is not None:
         f.module.library_calls[value] = (function, [*values])
     return value

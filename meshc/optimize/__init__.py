@@ -5,6 +5,7 @@ cloning                 gives known callers a private copy of a public function
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
 bare_results            returns the payload of `Ok` and `Some` without its wrapper
+join_bytes              joins the Bytes that a loop appends only once
 lazy_split              splits long strings lazily
 inline_send             inlines the mailbox append of `send` in loops
 

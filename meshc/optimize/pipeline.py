@@ -18,6 +18,7 @@ from meshc.lower.pyast.global_names import Exports
 from meshc.optimize.bare_results import return_bare_results
 from meshc.optimize.cloning import clone_functions
 from meshc.optimize.inline_send import inline_sends
+from meshc.optimize.join_bytes import join_bytes
 from meshc.optimize.lazy_split import make_splits_lazy
 from meshc.optimize.linking import Linking, run_alone
 from meshc.optimize.ownership.rewrite import change_in_place, store_through_aliases
@@ -43,6 +44,7 @@ PASSES = (
     Pass("ownership", "update values in place if they have one owner", change_in_place),
     Pass("unboxing", "replace collections with Python lists, deques and dicts", unbox),
     Pass("bare-results", "return `Ok(x)` and `Some(x)` as `x`", return_bare_results),
+    Pass("join-bytes", "join the Bytes that a loop appends only once", join_bytes),
     Pass("lazy-split", "split a long string while a loop iterates over it", make_splits_lazy),
     Pass("inline-send", "append to a mailbox without a call in loops", inline_sends),
 )

@@ -9,6 +9,7 @@ import ast
 
 from meshc.lower.core import Statements
 from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import BytesConcat
 from meshc.lower.pyast.rewriting import (
     as_assignment,
     exits,
@@ -93,7 +94,9 @@ def augment_assignments(py: AstBuilder, body: Statements) -> Statements:
             statement = replace(statement, **inner)
         elif pair is not None:
             name, value = pair
-            if isinstance(value, ast.BinOp) and is_name(value.left, name):
+            # A `BytesConcat` would lose its class, which a later pass matches.
+            is_plain = not isinstance(value, BytesConcat)
+            if isinstance(value, ast.BinOp) and is_plain and is_name(value.left, name):
                 before = py.move_to(statement)
                 statement = py.aug_assign(name, value.op, value.right)
                 py.back(before)

@@ -96,6 +96,10 @@ class Quotient(_Fact, ast.IfExp):
     """An Int division or remainder: Python's operator if nothing is negative, otherwise a call."""
 
 
+class BytesConcat(_Fact, ast.BinOp):
+    """The concatenation of two Bytes."""
+
+
 class MailboxScan(_Fact, ast.While):
     """The loop in which a selective `receive` finds a message and binds its variables."""
 

@@ -25,6 +25,8 @@ fn flood(pid :: Pid<Int>, n :: Int, log :: String) -> String do
   end
 end
 
+fn repeated(data :: Bytes) = (0..3).reduce(data, fn all, _ -> all.concat(data) end)
+
 actor sink() do
   receive do
     n -> println("${n + 1}")
