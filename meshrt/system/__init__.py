@@ -24,7 +24,7 @@ terminal           escapes untrusted text for terminals and logs; ANSI styles
 redaction          hides secrets in messages
 secret_patterns    the names and the forms of secrets outside URLs
 offload            the hook that runs blocking calls in a thread
-handover           a queue from one thread to another, with few context switches
+thread_queue       a queue from one thread to another, with few context switches
 forking            closes sockets and forgets threads in forked children
 lifeline           kills a child when its parent exits
 threads            whether a thread of the runtime can start, and a caller can wait for it

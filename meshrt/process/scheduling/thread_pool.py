@@ -33,7 +33,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.scheduling.preemption import PAUSE, TICK
 from meshrt.system.forking import after_fork
-from meshrt.system.handover import FOREVER, IDLE_TIMEOUT, NOTHING, Handover, timeout_of
+from meshrt.system.thread_queue import FOREVER, IDLE_TIMEOUT, NOTHING, ThreadQueue, timeout_of
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The durations of the three rules, in seconds.
@@ -123,8 +123,8 @@ class Call:
     site: Site
 
     def __init__(self) -> None:
-        self.messages = Handover()
-        self.replies = Handover()
+        self.messages = ThreadQueue()
+        self.replies = ThreadQueue()
         self.token: TrioToken | None = None
         self.began = 0.0
         self.abandoned = False
@@ -170,7 +170,7 @@ class Call:
 
     def _wake(self) -> None:
         if (token := self.token) is None:
-            self.messages.wake()
+            self.messages.wake(True)
         else:
             # The program may already have exited.
             with suppress(RunFinishedError):
@@ -230,6 +230,10 @@ class _Waits:
         """Forget the waits of the previous run."""
         self.seconds = self.rested_at = 0.0
 
+    def is_worthwhile(self, site: Site, now: float) -> bool:
+        """Return whether the dispatcher should wait for a call of `site`."""
+        return not (site.is_slow or (QUEUE and now < self.rested_at))
+
 
 _waits: Final = per_run(_Waits())
 
@@ -246,13 +250,13 @@ class Worker:
     __slots__ = ("_spare", "abandoned", "calls", "context")
 
     def __init__(self, start: Callable[[Callable[[], None]], None]) -> None:
-        calls = self.calls = Handover()
+        calls = self.calls = ThreadQueue()
         self.abandoned = False
         self.context: Context | None = None
         self._spare: Call | None = None
         start(lambda: self._work(calls))
 
-    def _work(self, calls: Handover) -> None:
+    def _work(self, calls: ThreadQueue) -> None:
         timeout = timeout_of(IDLE_TIMEOUT)
         while (make := calls.take(timeout)) is not None:
             if make is NOTHING:
@@ -280,7 +284,8 @@ class Worker:
         self._spare = None
         call.process, call.site, call.function = me, site, function
         began = perf_counter()
-        self.calls.put(call.make)
+        will_wait = waits.is_worthwhile(site, began)
+        self.calls.put(call.make, will_wait)
         try:
             if waits.seconds > _TURN:
                 waits.seconds = 0.0
@@ -288,7 +293,7 @@ class Worker:
                 yield me.yield_turn()
                 began = perf_counter()
             while True:
-                if site.is_slow or (QUEUE and began < waits.rested_at):
+                if not will_wait:
                     message = yield from call.wait()
                 else:
                     message = call.messages.take(_BRIEF_TIMEOUT)
@@ -300,8 +305,14 @@ class Worker:
                         message = yield from call.wait()
                 if message.__class__ is not _Request:
                     break
-                self._answer(call, message)
+                reply = self._answer(call, message)
+                # The thread may wait for the answer to a message that the function has sent.
+                release()
                 began = perf_counter()
+                will_wait = waits.is_worthwhile(site, began)
+                call.replies.put(reply, will_wait)
+                # Break the reference cycle between this frame and an exception's traceback.
+                del reply
         except BaseException:
             call.abandon()
             self.abandoned = True
@@ -318,20 +329,15 @@ class Worker:
             del message
 
     @preemptible_in_callback
-    def _answer(self, call: Call, request: _Request) -> None:
+    def _answer(self, call: Call, request: _Request) -> Outcome[Any]:
         # The function may call this worker again, whose thread is waiting for the reply.
         calls, self.calls = self.calls, call.replies
         try:
-            reply: Outcome[Any] = Value(request.function(*request.arguments))
+            return Value(request.function(*request.arguments))
         except Exception as failure:
-            reply = Error(failure)
+            return Error(failure)
         finally:
             self.calls = calls
-        # The thread may wait for the answer to a message that the function has sent.
-        release()
-        call.replies.put(reply)
-        # Break the reference cycle between this frame and an exception's traceback.
-        del reply
 
     def leave(self) -> None:
         """Return the worker to the pool, or stop it if it has an abandoned call."""
@@ -348,7 +354,7 @@ def start_now(work: Callable[[], None]) -> None:
 
 
 # The work for which the helper thread starts threads, or None if there is no such thread.
-_starts: Handover | None = None
+_starts: ThreadQueue | None = None
 
 
 def start_soon(work: Callable[[], None]) -> None:
@@ -359,13 +365,13 @@ def start_soon(work: Callable[[], None]) -> None:
     """
     global _starts
     if _starts is None:
-        starts = Handover()
+        starts = ThreadQueue()
         start_now(lambda: _start_others(starts))
         _starts = starts
     _starts.put(work)
 
 
-def _start_others(starts: Handover) -> None:
+def _start_others(starts: ThreadQueue) -> None:
     while True:
         work = starts.take(FOREVER)
         try:

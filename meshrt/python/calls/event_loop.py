@@ -18,7 +18,7 @@ from typing import Any, Final
 from meshrt.python.calls.django_support import release_connections
 from meshrt.python.calls.thread_state import THREAD, WAITING_THREAD
 from meshrt.system.forking import after_fork
-from meshrt.system.handover import IDLE_TIMEOUT
+from meshrt.system.thread_queue import IDLE_TIMEOUT
 
 _THREAD_NAME: Final = "mesh-asyncio"
 

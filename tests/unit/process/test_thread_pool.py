@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from meshrt.process.scheduling import thread_offload, thread_pool
-from meshrt.system.handover import FOREVER, NOTHING, Handover, timeout_of
+from meshrt.system.thread_queue import FOREVER, NOTHING, ThreadQueue, timeout_of
 from meshrt.web.http import static_files
 from tests.support.blocked_call import BlockedCall
 
@@ -25,15 +25,15 @@ from meshrt.python.calls.thread import CallSite, callback, in_thread
 def waits(monkeypatch: pytest.MonkeyPatch) -> list[bool]:
     """Record whether each brief wait of the dispatcher gets a message."""
     outcomes: list[bool] = []
-    take = Handover.take
+    take = ThreadQueue.take
 
-    def recording_take(self: Handover, timeout: Any) -> Any:
+    def recording_take(self: ThreadQueue, timeout: Any) -> Any:
         item = take(self, timeout)
         if timeout is thread_pool._BRIEF_TIMEOUT:
             outcomes.append(item is not NOTHING)
         return item
 
-    monkeypatch.setattr(Handover, "take", recording_take)
+    monkeypatch.setattr(ThreadQueue, "take", recording_take)
     return outcomes
 
 
@@ -44,19 +44,19 @@ def patient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(thread_pool, "_BRIEF_TIMEOUT", timeout_of(60))
 
 
-def test_handover_delivers_every_item_in_order_despite_timeouts() -> None:
-    there, back = Handover(), Handover()
+def test_queue_delivers_every_item_in_order_despite_timeouts() -> None:
+    there, back = ThreadQueue(), ThreadQueue()
 
     def echo() -> None:
         while (item := there.take(timeout_of(0.000001))) is not None:
             if item is not NOTHING:
-                back.put(item)
+                back.put(item, True)
 
     thread = threading.Thread(target=echo)
     thread.start()
     for number in range(0, 1000, 2):
         there.put(number)
-        there.put(number + 1)
+        there.put(number + 1, True)
         assert [back.take(FOREVER), back.take(FOREVER)] == [number, number + 1]
     there.put(None)
     thread.join(30)

@@ -12,7 +12,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.observe.runtime_metrics import WORKFLOW_STEPS
 from meshrt.process.scheduling import thread_pool
 from meshrt.python.calls import thread
-from meshrt.system.handover import timeout_of
+from meshrt.system.thread_queue import timeout_of
 from meshrt.values import Ok
 from tests.unit.durable.workflows.owner import Owner
 from tests.unit.durable.workflows.program import (
