@@ -142,11 +142,9 @@ class Pool:
             return session
         try:
             result = yield from session.query(me, sql, parameters)
-            return (
-                _NEEDS_CONNECTION if session.in_transaction and isinstance(result, Ok) else result
-            )
         finally:
-            self._return(session)
+            has_begun = self._return(session)
+        return _NEEDS_CONNECTION if has_begun and isinstance(result, Ok) else result
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
@@ -159,11 +157,9 @@ class Pool:
             return session
         try:
             result = yield from session.execute(me, sql, parameters)
-            return (
-                _NEEDS_CONNECTION if session.in_transaction and isinstance(result, Ok) else result
-            )
         finally:
-            self._return(session)
+            has_begun = self._return(session)
+        return _NEEDS_CONNECTION if has_begun and isinstance(result, Ok) else result
 
     def run(self, _me: Process, sql: str) -> Generator[Any, Any, Variant]:
         """Reject BEGIN, COMMIT and ROLLBACK, which need a specific connection."""
@@ -316,26 +312,27 @@ class Pool:
         metrics.POOL_TIMEOUTS.add((_names.get(self, ""),))
         return _TIMEOUT
 
-    def _return(self, session: Any) -> None:
-        """Release a connection or a reserved slot, passing it to the first waiter if there is
-        any.
+    def _return(self, session: Any) -> bool:
+        """Release a connection or a reserved slot, passing it to the first waiter if there is any.
+
+        Return whether a transaction had to be rolled back.
         """
         if session is _VACANCY:
             self._vacate()
-            return
-        if session.in_transaction:
+            return False
+        was_open: bool = session.in_transaction
+        if was_open:
             session.reset()
-            if session.has_timed_out:
-                # The network may have dropped it, and the next statement would then fail too.
-                session.end()
-                self._vacate()
-                return
+        has_waiters = bool(self._waiters)
+        # After a timeout, the network may have dropped it, and the next statement would fail too.
+        is_dropped = was_open and session.has_timed_out
         # Without waiters, defer the `usable` check until checkout. In SQLite it costs a syscall.
-        if self._closed or (self._waiters and not session.usable):
+        if self._closed or is_dropped or (has_waiters and not session.usable):
             session.end()
             self._vacate()
-        elif not self._waiters.wake_first(session):
+        elif not (has_waiters and self._waiters.wake_first(session)):
             self._idle.append((session, monotonic()))
+        return was_open
 
     def _vacate(self) -> None:
         """Free the slot of a connection, or pass it to the first waiter."""

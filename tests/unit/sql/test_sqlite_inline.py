@@ -344,3 +344,22 @@ def test_loop_without_a_journal_is_not_started(memory: Database) -> None:
     run(memory, "PRAGMA journal_mode = MEMORY", "CREATE TEMP TABLE notes (n)")
     run(memory, "PRAGMA temp.journal_mode = OFF")
     assert memory.execute_inline("UPDATE notes SET n = 7", ()) is None
+
+
+def test_invalid_parameter_is_not_blamed_on_the_previous_error(memory: Database) -> None:
+    for _ in range(2):
+        assert memory.select_inline("SELECT * FROM gone", ()) == Err("no such table: gone")
+        found = memory.select_inline("SELECT ?", ["\ud800"])
+        assert found == Err("the statement or a parameter is not valid Unicode")
+
+
+def test_slow_query_is_not_tried_again_at_once(
+    memory: Database, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    clock = count()
+    monkeypatch.setattr("meshrt.sql.sqlite.database.thread_time", lambda: 100 * next(clock))
+    endless = "WITH s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s) SELECT max(i) FROM s"
+    traced: list[str] = []
+    memory._connection.set_trace_callback(traced.append)
+    assert [memory.select_inline(endless, ()) for _ in range(5)] == [None] * 5
+    assert traced.count(endless) == 2
