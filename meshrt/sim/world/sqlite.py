@@ -202,14 +202,23 @@ def _reject_other_connections() -> None:
 def _patch_database(module: Any) -> None:
     patches.replace(module, "sqlite3", SQLITE3)
 
-    def select_inline(database: Any, sql: str, parameters: Sequence[str]) -> Any:
+    def run(
+        database: Any, sql: str, parameters: Sequence[str], wants_rows: bool, is_inline: bool
+    ) -> Any:
         connection = database._connection
+        if database._busy_timeout is None:
+            # SQLite would report the real timeout, which is 0.
+            database._busy_timeout = round(connection.busy_timeout * 1000)
+        if not is_inline:
+            return real(database, sql, parameters, wants_rows, is_inline)
         if not sim.options.uses_fast_paths or database.closed or database.in_transaction:
             return None
-        # A shared file stands for a database server, which no query reaches inline.
-        if files.is_shared(connection.file) or not database._plans[sql].statement.selects:
+        # A shared file stands for a database server, which no query reaches inline. Faults and
+        # lock waits are injected in the worker, so all writes go there.
+        is_query = wants_rows and database._plans[sql].statement.selects
+        if files.is_shared(connection.file) or not is_query:
             return None
-        if (result := real(database, sql, parameters)) is not None:
+        if (result := real(database, sql, parameters, wants_rows, is_inline)) is not None:
             # The worker announces a query that does not run here. A query changes nothing, so a
             # fault that follows it has the same effect as one that precedes it.
             sql_events.before_statement(sql)
@@ -219,14 +228,7 @@ def _patch_database(module: Any) -> None:
             scheduling.charge_step()
         return result
 
-    real = patches.replace(module.Database, "select_inline", select_inline)
-    # Faults and lock waits are injected in the worker, so all writes go there.
-    patches.replace(module.Database, "execute_inline", lambda *_: None)
-    patches.replace(
-        module.Database,
-        "_read_busy_timeout",
-        lambda database: round(database._connection.busy_timeout * 1000),
-    )
+    real = patches.replace(module.Database, "_run", run)
 
 
 @dataclass(slots=True, eq=False)
