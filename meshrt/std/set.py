@@ -104,7 +104,8 @@ def intersection(elements: Set, others: Set) -> Set:
 def difference(elements: Set, others: Set) -> Set:
     """Return the elements of the first set that are not in the second.
 
-    Cost: O(n) for a first set of n elements.
+    Cost: O(n) for a first set of n elements, or amortized O(m) for m elements that are removed from
+    the version used last.
 
     Example: Set.to_list(Set.difference(Set.from_list([5, 6]), Set.from_list([6])))  # => [5]
     """

@@ -453,7 +453,7 @@ class _Builder:
             key = self._same_key(args[0]) if is_keyed else None
             return path and self._result(Update(None, path, key, {VALUES: value}, node, is_keyed))
         path = self._with_arguments(method.value, args)
-        if name == "with_values" or (name in ("difference", "intersection") and is_keyed):
+        if name == "with_values" or (name == "intersection" and is_keyed):
             self._borrow(path)
             return self._result(Construct(None, {VALUES: None}))
         if name == "take" and is_small_count(args[0]):
@@ -464,7 +464,7 @@ class _Builder:
         is_added = name == "concat" and is_worth_adding(args[0])
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or is_added:
             return self._result(Update(None, path, None, {}, node, is_keyed))
-        if name in MERGES and is_keyed:
+        if (name in MERGES or name == "difference") and is_keyed:
             return self._result(Update(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
             self._borrow(path)

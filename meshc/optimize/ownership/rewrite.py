@@ -273,7 +273,7 @@ class _Rewriter:
 _CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)
 
 _IN_PLACE = {
-    **{name: f"{name}_in_place" for name in (*SEQUENCE_CHANGES, "concat")},
+    **{name: f"{name}_in_place" for name in (*SEQUENCE_CHANGES, "concat", "difference")},
     **dict.fromkeys(MERGES, "merge_in_place"),
     **dict.fromkeys(("add", "put"), "put_in_place"),
     **dict.fromkeys(("delete", "remove"), "delete_in_place"),

@@ -618,7 +618,7 @@ class _Inference:
                 new_table = table(part(values, EACH), MAP)
                 self.deferred.following.append((receiver, new_table))
                 return new_table
-            case (("intersection" | "difference"), [other]):
+            case "intersection", [other]:
                 add_flags(unify(receiver, other), ITERATED)
                 new_table = table(None, SET)
                 self.deferred.following.append((receiver, new_table))
@@ -626,7 +626,7 @@ class _Inference:
             case (("put" | "add" | "delete" | "remove"), [key, *value]):
                 escape(key)
                 unify(part(receiver, AT), *value)
-            case (("merge" | "union"), [other]):
+            case (("merge" | "union" | "difference"), [other]):
                 add_flags(unify(receiver, other), ITERATED)
             case _:
                 return None

@@ -55,7 +55,7 @@ _HELPERS = {
     "delete_in_place": "entry_deleted",
     "merge_in_place": "entries_merged",
     "intersection": "keys_in",
-    "difference": "keys_not_in",
+    "difference_in_place": "keys_deleted",
 }
 
 

@@ -9,11 +9,14 @@ lazy from typing import Any, ClassVar
 from meshrt.values.adt import CURSORS
 from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.persistent_dict import PersistentDict
-from meshrt.values.collections.unboxed import keys_in, keys_not_in
+from meshrt.values.collections.unboxed import keys_deleted, keys_in
 from meshrt.values.native import are_plain
 from meshrt.values.to_string import separated_tokens
 
 __mesh_preemptible__ = True
+
+# Deleting an element from a shared set takes as long as filtering this many.
+_DELETION_COST = 32
 
 _put = PersistentDict.put
 
@@ -53,10 +56,25 @@ class Set(PersistentDict):
         return Set(keys_in(self.ordered_entries(), other.entries or other.own_entries()))
 
     def difference(self, other: Set) -> Set:
-        """Return the elements that are not in `other`, in this set's order."""
+        """Return the elements that are not in `other`, in this set's order.
+
+        The result may be a version of this set, so it has other owners.
+        """
+        size = len(self.entries or self.own_entries())
+        if size > _DELETION_COST * len(other.entries or other.own_entries()):
+            rest = self
+            for item in other:
+                rest = rest.delete(item)
+            return rest
         if not self.matches_natively(other):
             return Set.from_iterable([item for item in self if item not in other])
-        return Set(keys_not_in(self.ordered_entries(), other.entries or other.own_entries()))
+        entries, others = self.ordered_entries(), other.entries or other.own_entries()
+        return Set({key: None for key in entries if key not in others})
+
+    def difference_in_place(self, other: Set) -> Set:
+        """Apply `difference` in place to native keys, with the requirements of `put_in_place`."""
+        keys_deleted(self.own_entries(), other.own_entries())
+        return self
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self.keys())

@@ -128,9 +128,11 @@ def keys_in(entries: dict[Any, None], others: dict[Any, None]) -> dict[Any, None
     return {key: None for key in entries if key in others}
 
 
-def keys_not_in(entries: dict[Any, None], others: dict[Any, None]) -> dict[Any, None]:
-    """Implement `Set.difference`."""
-    return {key: None for key in entries if key not in others}
+def keys_deleted(entries: dict[Any, None], others: dict[Any, None]) -> dict[Any, None]:
+    """Implement `Set.difference` in place, in time proportional to the smaller set."""
+    for key in keys_in(others, entries) if len(others) < len(entries) else keys_in(entries, others):
+        entry_deleted(entries, key)
+    return entries
 
 
 def groups_of(values: list[Any], keys: list[Any]) -> dict[Any, list[Any]]:

@@ -28,3 +28,19 @@ def test_nan_in_a_set_does_not_match_itself() -> None:
     nan = Set.from_iterable([math.nan])
     assert (len(nan.intersection(nan)), len(nan.difference(nan)), len(nan.union(nan))) == (0, 1, 2)
     assert not sets.is_subset(nan, nan)
+
+
+def test_difference_with_a_small_set_is_a_version_of_the_first() -> None:
+    large = Set.of_list([*range(1000)])
+    rest = large.difference(Set.of_list([7, -1, 3]))
+    assert rest.updates_since(large) == ({7: None, 3: None}, [])
+    assert rest.keys() == [number for number in range(1000) if number not in (3, 7)]
+    assert large.keys() == [*range(1000)]
+
+
+@given(st.lists(st.integers(0, 40)), st.lists(st.integers(0, 40)))
+def test_difference_in_place_changes_only_the_first_set(first: Any, second: Any) -> None:
+    a, b = Set.of_list(first), Set.of_list(second)
+    expected = [number for number in a if number not in second], b.keys()
+    assert a.difference_in_place(b) is a
+    assert (a.keys(), b.keys()) == expected
