@@ -20,16 +20,21 @@ of a deque.
 
 from collections import deque
 from collections.abc import Iterator
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 from meshrt.process.core.mailbox import Skipped
 from meshrt.process.core.scheduler import scheduler
-lazy from meshrt.process.core.process import Process
 
 MIN_SKIPPED: Final = 32
 """The number of messages that one scan must skip before the mailbox gets an index."""
 
 _REMOVED = sentinel("_REMOVED")
+
+
+class _Owner(Protocol):
+    """The part of a process that its mailbox replaces."""
+
+    mailbox: Any
 
 
 class _Scan(Skipped):
@@ -38,8 +43,7 @@ class _Scan(Skipped):
     __slots__ = ()
 
     def append(self, message: Any) -> None:
-        process: Any = scheduler.running
-        process.mailbox.skip(message)
+        scheduler.running.mailbox.skip(message)
 
 
 class IndexedMailbox:
@@ -62,7 +66,7 @@ class IndexedMailbox:
         "extend",
     )
 
-    def __init__(self, process: Process, messages: list[object], site: object) -> None:
+    def __init__(self, process: _Owner, messages: list[object], site: object) -> None:
         self._process = process
         # The older messages, by position. A message that was received leaves `_REMOVED`.
         self._tested = list(messages)

@@ -2,6 +2,7 @@
 
 from collections import deque
 from collections.abc import Callable, Generator
+from functools import partial
 from random import Random
 from typing import Any
 
@@ -18,7 +19,8 @@ Test = Callable[[Any], bool]
 
 def select(me: Process, matches: Test, site: object = None) -> Any:
     """Receive as generated code does, and return None instead of waiting."""
-    passed, message = None, None
+    passed: list[object] | None = None
+    message = None
     while me.mailbox:
         if matches(candidate := me.mailbox.popleft()):
             message = candidate
@@ -79,7 +81,8 @@ class Model:
         assert me.unread == len(self.unread)
 
     def receive(self, accepted: range, site: object) -> None:
-        me, passed = self.me, None
+        me = self.me
+        passed: list[object] | None = None
         self.indexed_scans += isinstance(me.mailbox, IndexedMailbox)
         while True:
             if me.mailbox:
@@ -136,17 +139,18 @@ def test_mailbox_behaves_like_a_list(seed: int) -> None:
 @pytest.mark.parametrize("size", [1000, 8000])
 @pytest.mark.parametrize("arrivals", [False, True])
 def test_receiving_by_priority_tests_each_message_a_few_times(size: int, arrivals: bool) -> None:
-    tested = []
+    tested: list[int] = []
 
-    def has_priority(priority: int) -> Test:
-        return lambda message: tested.append(message) or message % 3 == priority
+    def has_priority(priority: int, message: int) -> bool:
+        tested.append(message)
+        return message % 3 == priority
 
     def play(me: Process) -> None:
         me.send_all(tuple(range(1, size)))
         for number in range(size, 3 * size):
             if arrivals:
                 me.send(number)
-            any(select(me, has_priority(priority), priority) for priority in range(3))
+            any(select(me, partial(has_priority, level), level) for level in range(3))
         assert me.unread == (size - 1 if arrivals else 0)
 
     in_process(play)
