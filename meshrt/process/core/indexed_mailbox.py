@@ -101,7 +101,7 @@ class IndexedMailbox:
 
     def popleft(self) -> Any:
         """Remove and return the oldest message, or the next one of the current scan."""
-        if self._scan is None and 4 * self._removed > len(self._tested):
+        if 4 * self._removed > len(self._tested):
             self.drop_index()
         elif self._find_next():
             self._taken = position = self._next
