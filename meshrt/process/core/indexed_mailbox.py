@@ -88,27 +88,27 @@ class IndexedMailbox:
         return reversed([*self])
 
     def __bool__(self) -> bool:
-        return self._find_next() or bool(self._untested)
-
-    def _find_next(self) -> bool:
-        """Move `_next` past empty positions, and return whether a message is left in `_tested`."""
+        # This also moves `_next` past empty positions.
         tested = self._tested
         while self._next < len(tested):
             if tested[self._next] is not _REMOVED:
                 return True
             self._next += 1
-        return False
+        return bool(self._untested)
 
     def popleft(self) -> Any:
         """Remove and return the oldest message, or the next one of the current scan."""
         if 4 * self._removed > len(self._tested):
             self.drop_index()
-        elif self._find_next():
-            self._taken = position = self._next
+            return self._untested.popleft()
+        tested = self._tested
+        while (position := self._next) < len(tested):
             self._next += 1
-            self._removed += 1
-            message, self._tested[position] = self._tested[position], _REMOVED
-            return message
+            if (message := tested[position]) is not _REMOVED:
+                tested[position] = _REMOVED
+                self._taken = position
+                self._removed += 1
+                return message
         return self._untested.popleft()
 
     def _vacancy(self) -> int:
