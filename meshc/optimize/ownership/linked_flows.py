@@ -21,8 +21,12 @@ from meshc.optimize.ownership import ops
 from meshc.optimize.ownership.ops import Call, Flow, Step
 from meshc.optimize.ownership.sharing import Sites, owned_sites
 
-type _Constraints = tuple[dict[str, bytes], dict[str, list[str]], list[str]]
-"""The serialized flows, the functions that each one uses, and those that unknown code can call."""
+type _Graph = dict[str, list[str]]
+
+type _Constraints = tuple[dict[str, bytes], _Graph, _Graph, list[str]]
+"""The serialized flows, the functions that each one passes data to, the other functions that it
+calls, and the functions that unknown code can call.
+"""
 
 type _Solution = dict[str, dict[int, str]]
 """The sites of each function, by number."""
@@ -37,37 +41,44 @@ def linked_sites(
     if not module.linked:
         return owned_sites(flows, entries)
     names, link_name = module.own_exports.names, module.link_name
-    # These functions get no data, so they can count as unknown code, which connects no others.
+    # These functions get no data, so they connect no others. A caller needs their flows only to
+    # prove that they cannot fail (`meshc.optimize.ownership.failures`).
     scalar = {names["fn", f.name, f.arity] for f in module.typed.functions if not passes_data(f)}
     entries = entries | scalar
-    uses = {name: sorted(_used_functions(flow) - scalar) for name, flow in flows.items()}
+    used = {name: _used_functions(flow) for name, flow in flows.items()}
+    uses = {name: sorted(others - scalar) for name, others in used.items()}
+    needed = scalar if module.effects.uses_processes else set()
+    helpers = {name: sorted(others & needed) for name, others in used.items()}
     connected = set().union(*_components(uses, module.linked))
-    nodes: dict[str, dict[ast.AST, int]] = {name: {} for name in flows if name in connected}
+    sent = _reachable(helpers, connected)
+    nodes: dict[str, dict[ast.AST, int]] = {name: {} for name in flows if name in sent}
     constraints: _Constraints = (
         {link_name(name): _serialize(module, flows[name], nodes[name]) for name in nodes},
-        {link_name(name): [*map(link_name, uses[name])] for name in nodes},
-        sorted(map(link_name, entries & connected)),
+        {link_name(name): [*map(link_name, uses[name])] for name in nodes if name in connected},
+        {link_name(name): [*map(link_name, helpers[name])] for name in nodes},
+        sorted(map(link_name, entries & sent)),
     )
     solution: _Solution = yield request(solve_ownership, constraints)
-    sites = owned_sites({name: flow for name, flow in flows.items() if name not in nodes}, entries)
-    for name, numbers in nodes.items():
+    local = _reachable(helpers, flows.keys() - connected)
+    sites = owned_sites({name: flow for name, flow in flows.items() if name in local}, entries)
+    for name in connected & flows.keys():
         owners = solution[link_name(name)]
-        sites[name] = {node: owners[at] for node, at in numbers.items() if at in owners}
+        sites[name] = {node: owners[at] for node, at in nodes[name].items() if at in owners}
     return sites
 
 
 def solve_ownership(modules: Sequence[_Constraints], memo: Memo) -> list[_Solution]:
     """Return the uniquely owned sites of each module's functions."""
-    flows = {name: flow for own, _, _ in modules for name, flow in own.items()}
-    uses = {name: used for _, own, _ in modules for name, used in own.items()}
-    entries = {name for _, _, own in modules for name in own}
+    flows = {name: flow for own, _, _, _ in modules for name, flow in own.items()}
+    uses = {name: used for _, own, _, _ in modules for name, used in own.items()}
+    helpers = {name: used for _, _, own, _ in modules for name, used in own.items()}
+    entries = {name for _, _, _, own in modules for name in own}
     solution: _Solution = {}
-    for component in _components(uses, flows):
-        members = [
-            (name, flows[name], name in entries) for name in sorted(component & flows.keys())
-        ]
-        solution |= memo.call(_solve_component, members)
-    return [{name: solution[name] for name in own} for own, _, _ in modules]
+    for component in _components(uses, uses):
+        names = sorted(_reachable(helpers, component) & flows.keys())
+        sites = memo.call(_solve_component, [(n, flows[n], n in entries) for n in names])
+        solution |= {name: sites[name] for name in names if name in component}
+    return [{name: solution[name] for name in own} for _, own, _, _ in modules]
 
 
 def _solve_component(members: list[tuple[str, bytes, bool]]) -> _Solution:
@@ -84,24 +95,29 @@ def _used_functions(flow: Flow) -> set[str]:
     return flow.escaping.union(step.function for step in flow.steps if isinstance(step, Call))
 
 
-def _components(uses: Mapping[str, list[str]], start: Iterable[str]) -> Iterator[set[str]]:
+def _components(uses: _Graph, start: Iterable[str]) -> Iterator[set[str]]:
     """Yield the connected components of an undirected graph that contain one of `start`."""
-    neighbors: dict[str, set[str]] = {}
+    neighbors: _Graph = {}
     for name, others in uses.items():
         for other in others:
-            neighbors.setdefault(name, set()).add(other)
-            neighbors.setdefault(other, set()).add(name)
+            neighbors.setdefault(name, []).append(other)
+            neighbors.setdefault(other, []).append(name)
     seen: set[str] = set()
     for first in start:
-        if first in seen:
-            continue
-        component, waiting = {first}, [first]
-        while waiting:
-            new = neighbors.get(waiting.pop(), set()) - component
-            component |= new
-            waiting += new
-        seen |= component
-        yield component
+        if first not in seen:
+            component = _reachable(neighbors, [first])
+            seen |= component
+            yield component
+
+
+def _reachable(graph: _Graph, start: Iterable[str]) -> set[str]:
+    reached = set(start)
+    waiting = [*reached]
+    while waiting:
+        new = set(graph.get(waiting.pop(), ())) - reached
+        reached |= new
+        waiting += new
+    return reached
 
 
 @cache

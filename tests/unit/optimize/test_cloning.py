@@ -390,3 +390,45 @@ def test_function_for_a_python_host_leaves_the_clones_of_the_program_alone() -> 
     code = functions(CHAIN | {"api": offered}, is_hosted=True)
     assert "__clone_" not in code["Api.grow"]
     assert "Shelf([], {})" in code["Store.__clone_create"]
+
+
+@pytest.mark.parametrize(("next_total", "is_in_place"), [("n + 1", True), ("9 / n", False)])
+def test_service_state_changes_in_place_in_a_clone_that_cannot_fail(
+    next_total: str, is_in_place: bool
+) -> None:
+    stock = f"""\
+pub struct Stock do
+  counts :: Map<Int, Int>
+  total :: Int
+end
+fn next(n :: Int) -> Int = {next_total}
+pub fn add(stock :: Stock, item :: Int) -> Stock do
+  %{{stock | counts: stock.counts.put(item, 1), total: next(stock.total)}}
+end
+"""
+    main = """\
+import Stock
+service Shop do
+  fn init() -> Stock = Stock { counts: %{}, total: 0 }
+  call Add(item :: Int) do |stock| (Stock.add(stock, item), 1) end
+end
+fn main() = println("${Shop.add(Shop.start(), 1)}")
+"""
+    code = functions({"stock": stock, "main": main})
+    assert ("put_claimed" in code["Stock.__clone_add"]) == is_in_place
+    assert ("claim_table" in code["Main.Shop_on_add"]) == is_in_place
+    assert "put_claimed" not in code["Stock.add"]
+
+
+def test_function_without_data_can_be_in_several_components(load: Loader) -> None:
+    main = """\
+import Store
+fn size(n :: Int) -> Int = Store.add(Store.create(), n).items.length()
+fn tags(n :: Int) -> List<Int> = [size(n)].append(size(n))
+fn run(n :: Int) -> Int = tags(n).length() + Sizes.one([size(n)])
+fn main() = spawn(fn -> println("${run(1)}") end)
+"""
+    sizes = "pub fn one(items :: List<Int>) -> Int = items.length()\n"
+    sources = CHAIN | {"main": f"import Sizes\n{main}", "sizes": sizes}
+    assert "mesh_constructor" not in functions(sources)["Store.__clone_add"]
+    assert load(sources)["main"].run(1) == 3
