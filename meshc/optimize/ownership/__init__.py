@@ -18,7 +18,8 @@ liveness           backward analysis of the values that a function or its caller
 sharing            forward analysis of the values that are shared
 linked_flows       analyses the functions of several modules together
 failures           the steps after which a panic is possible
-service_state      in-place updates of the tables in the state of a plain service
+service_state      in-place updates of the tables in the state of a plain service or an actor
+row_updates        in-place updates of the collections in a list
 rewrite            rewrites updates of uniquely owned values
 dict_updates       map and set updates as statements on a dict
 """

@@ -1,8 +1,8 @@
 """Failure analysis: finds the steps after which a function or its callers may still panic.
 
-The crash report of a service shows the state from before the handler. A handler may therefore
-change that state in place only when it is certain to return. Any code that is not listed here may
-fail. A stack overflow is not considered.
+The crash report of a service or an actor shows the state from before the current turn. A turn may
+therefore change that state in place only when it is certain to finish. Any code that is not listed
+here may fail. A stack overflow is not considered.
 """
 
 import ast
@@ -12,7 +12,7 @@ from meshc.lower.constructors import constructed_class
 from meshc.lower.pyast.facts import Component, KeyedOperation, Operation, Storage
 from meshc.lower.pyast.queries import bit_length_operand
 from meshc.optimize.ownership.known_calls import KnownCalls
-from meshc.optimize.ownership.ops import Call, Flow, MayFail, Return, Step
+from meshc.optimize.ownership.ops import Call, Flow, MayFail, NextTurn, Return, Step
 
 _TOTAL_FUNCTIONS = frozenset({"Map", "Set", "len", "range", "wrap"})
 _TOTAL_OPERATIONS = frozenset(
@@ -61,13 +61,13 @@ def may_fail_to_iterate(items: ast.expr) -> bool:
 
 
 def steps_before_failure(flows: Mapping[str, Flow]) -> set[Step]:
-    """Return the steps from which a `MayFail` can be reached, also in a callee or a caller."""
+    """Return the steps from which a `MayFail` can be reached in the same turn, across calls."""
     before: dict[Step, list[Step]] = {}
     callers: dict[str, list[tuple[str, Call]]] = {}
     failures: list[tuple[str, Step]] = []
     for name, flow in flows.items():
         for step in flow.steps:
-            for following in step.after:
+            for following in () if isinstance(step, NextTurn) else step.after:
                 before.setdefault(following, []).append(step)
             if isinstance(step, Call) and step.function in flows:
                 callers.setdefault(step.function, []).append((name, step))

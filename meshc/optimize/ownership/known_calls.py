@@ -75,6 +75,9 @@ def key_of(node: ast.expr) -> Key | None:
     if isinstance(node, ast.Tuple):
         parts = [key for key in map(key_of, node.elts) if key is not None]
         return ("(", *chain(*parts), ")") if len(parts) == len(node.elts) else None
+    if isinstance(node, ast.BinOp):
+        operands = key_of(ast.Tuple([node.left, node.right]))
+        return operands and (*operands, f"+{type(node.op).__name__}")
     if isinstance(node, ast.Constant):
         return (f"={node.value!r}",)
     return (node.id,) if isinstance(node, ast.Name) else None

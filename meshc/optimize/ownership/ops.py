@@ -27,14 +27,14 @@ EXCEPT = "-"
 """The path label, after `VALUES`, that excludes the value for the key that follows."""
 
 CLAIMED = "~"
-"""The start of a path label that marks a part of a service's state, which may have aliases.
+"""The start of a path label that marks a part of a process's state, which may have aliases.
 
 The label of a table continues with the name of its `Claim`.
 """
 
 Key = tuple[str, ...]
-"""The syntactic form of a map key, as tokens: variables, field accesses, constants and
-parentheses.
+"""The syntactic form of a map key, as tokens: variables, field accesses, constants,
+operators and parentheses.
 """
 
 
@@ -100,7 +100,7 @@ class Update(Step):
 
 @dataclass(slots=True, eq=False)
 class Claim(Step):
-    """An instruction that claims a table of a service's state. `site` is its expression."""
+    """An instruction that claims a table of a process's state. `site` is its expression."""
 
     site: ast.AST
 
@@ -108,6 +108,11 @@ class Claim(Step):
 @dataclass(slots=True, eq=False)
 class MayFail(Step):
     """A point at which the function may panic. Only programs with processes have these."""
+
+
+@dataclass(slots=True, eq=False)
+class NextTurn(Step):
+    """The tail call of an actor to itself. A later crash report shows the new arguments."""
 
 
 @dataclass(slots=True, eq=False)

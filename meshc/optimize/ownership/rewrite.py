@@ -39,6 +39,7 @@ from meshc.optimize.ownership.cfg_builder import flow_of
 from meshc.optimize.ownership.dict_updates import dict_update
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.linked_flows import linked_sites
+from meshc.optimize.ownership.row_updates import inline_rows, update_rows
 from meshc.optimize.ownership.service_state import add_claims, use_claims
 from meshc.optimize.ownership.sharing import Sites
 from meshc.types.environment.refs import StructRef
@@ -48,10 +49,12 @@ from meshrt.values.slots import alias_of
 def change_in_place(module: ModuleContext, body: Statements) -> Linking[None]:
     """Run ownership analysis on a module's functions and rewrite their updates in place."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
+    for function in functions.values():
+        inline_rows(module, function)
     classes = constructors(module)
     calls = KnownCalls(module, classes, {*functions, *module.linked})
     flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, calls))}
-    add_claims(module, classes, flows)
+    add_claims(module, classes, functions, flows)
     entries = functions.keys() - module.private_functions() - module.linked.keys()
     for node in body:
         if not (isinstance(node, ast.FunctionDef) and node.name in flows):
@@ -59,6 +62,7 @@ def change_in_place(module: ModuleContext, body: Statements) -> Linking[None]:
     sites = yield from linked_sites(module, flows, entries)
     for name, function in functions.items():
         use_claims(module, function, sites.get(name, {}))
+        update_rows(module, sites.get(name, {}))
         if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
             writer = _Rewriter(module.reopen_function(function), classes, sites.get(name, {}))
             function.body = writer.block(function.body)

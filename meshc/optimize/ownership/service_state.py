@@ -1,4 +1,4 @@
-"""In-place updates of the maps and sets in the state of a plain service.
+"""In-place updates of the maps and sets in the state of a plain service or an actor.
 
     def Store_on_add(me, stock, item):
         claim_table(getrefcount(stock) == 2 and getrefcount(stock.sold) == 2, stock.sold)
@@ -7,6 +7,9 @@
 Whether an earlier handler has let a table escape is decided at run time, by the claim
 (`meshrt.values.collections.claimed_tables`). The analysis has to prove only that the rest of this
 turn neither uses the old table nor fails. The structs around a table are always reallocated.
+
+An actor that loops claims the tables in its arguments once, and assumes that they have aliases.
+Their updates are in place as soon as a persistent update has returned an independent copy.
 
 These services keep persistent states:
 
@@ -24,7 +27,15 @@ from meshc.lower.constructors import Constructor
 from meshc.lower.core import ModuleContext
 from meshc.lower.pyast.facts import Operation
 from meshc.lower.pyast.names import slot_name
-from meshc.optimize.ownership.ops import CLAIMED, UNKNOWN_FIELDS, Claim, Construct, Flow, Step
+from meshc.optimize.ownership.ops import (
+    CLAIMED,
+    UNKNOWN_FIELDS,
+    Claim,
+    Construct,
+    Flow,
+    NextTurn,
+    Step,
+)
 from meshc.optimize.ownership.sharing import Sites
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo
@@ -38,20 +49,44 @@ _MAX_DEPTH = 3
 
 
 def add_claims(
-    module: ModuleContext, classes: Mapping[str, Constructor], flows: Mapping[str, Flow]
+    module: ModuleContext,
+    classes: Mapping[str, Constructor],
+    functions: Mapping[str, ast.FunctionDef],
+    flows: Mapping[str, Flow],
 ) -> None:
-    """Make the flow of each handler start by rebuilding its state from claimed tables."""
-    for name, type_ in _handlers(module):
-        if name not in flows:
-            continue
+    """Make the flow of each handler and actor start by rebuilding its state from claimed tables."""
+    states = {name: [type_] for name, type_ in _handlers(module)}
+    for name, types in _actors(module).items():
+        # The subclasses of `While` are other loops.
+        if name in flows and type(functions[name].body[0]) is ast.While:
+            states[name] = types
+            _end_turns(flows[name].steps)
+    for name in (name for name in states if name in flows):
         flow, parts = flows[name], _StateParts(module, classes)
-        first, state = flow.steps[0], flow.parameters[1]
-        if parts.add(module.python.name(state), type_, _MAX_DEPTH) is not None:
-            last = parts.steps[-1]
-            last.target, last.after = state, first.after
-            for step, following in pairwise([first, *parts.steps]):
-                step.after = [following]
-            flow.steps[1:1] = parts.steps
+        for state, type_ in zip(flow.parameters[1:], states[name], strict=False):
+            if parts.add(module.python.name(state), type_, _MAX_DEPTH) is not None:
+                parts.steps[-1].target = state
+        for step, following in pairwise([flow.steps[0], *parts.steps, *flow.steps[0].after]):
+            step.after = [following]
+        flow.steps[1:1] = parts.steps
+
+
+def _end_turns(steps: list[Step]) -> None:
+    """Put a `NextTurn` on the back edges of the loop with which a function starts."""
+    head, next_turn = steps[1], NextTurn(None)
+    for step in steps[1:]:
+        step.after = [next_turn if following is head else following for following in step.after]
+    next_turn.after = [head]
+    steps.append(next_turn)
+
+
+def _actors(module: ModuleContext) -> dict[str, list[Type]]:
+    """Return the parameter types of each actor, by its Python name."""
+    names, types = module.own_exports.names, module.typed.types
+    return {
+        names["actor", node.name]: [types[param.pattern] for param in node.params]
+        for node in (actor.definition for actor in module.typed.actors)
+    }
 
 
 def _handlers(module: ModuleContext) -> Iterator[tuple[str, Type]]:
@@ -72,7 +107,7 @@ def _handlers(module: ModuleContext) -> Iterator[tuple[str, Type]]:
 
 
 class _StateParts:
-    """The steps that describe the state of one handler. Each result is in a temporary."""
+    """The steps that describe the state of one function. Each result is in a temporary."""
 
     def __init__(self, module: ModuleContext, classes: Mapping[str, Constructor]) -> None:
         self._module = module
@@ -122,16 +157,19 @@ def use_claims(module: ModuleContext, function: ast.FunctionDef, sites: Sites) -
                 site.func, site.args = py.name(module.runtime(_RUNTIME, helper)), [table, *args]
             case ast.expr():
                 before = py.move_to(function.body[0])
-                function.body.insert(0, _claim_statement(module, site))
+                is_actor = function.name in _actors(module)
+                function.body.insert(0, _claim_statement(module, site, is_actor))
         py.back(before)
 
 
-def _claim_statement(module: ModuleContext, table: ast.expr) -> ast.stmt:
+def _claim_statement(module: ModuleContext, table: ast.expr, is_actor: bool) -> ast.stmt:
     py, path = module.python, [table]
     while isinstance(inner := path[0], ast.Attribute | ast.Subscript):
         path.insert(0, inner.value)
     count = module.runtime(_RUNTIME, "getrefcount")
     tests = [py.compare(py.call(count, [part]), "==", py.constant(UNALIASED)) for part in path]
+    # No service holds the state of an actor, so the second reference would be an alias.
+    is_unaliased = py.constant(False) if is_actor else py.all_of(tests)
     # The table is the last argument, because an argument is a reference too.
-    claim = py.call(module.runtime(_RUNTIME, "claim_table"), [py.all_of(tests), table])
+    claim = py.call(module.runtime(_RUNTIME, "claim_table"), [is_unaliased, table])
     return py.expression(claim)

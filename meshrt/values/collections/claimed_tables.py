@@ -1,4 +1,4 @@
-"""In-place updates of the maps and sets in the state of a plain service.
+"""In-place updates of the maps and sets in the state of a plain service or an actor.
 
 A handler *claims* each table that it may update, before it does anything else
 (`meshc.optimize.ownership.service_state`). The reference counts show whether anything but the state

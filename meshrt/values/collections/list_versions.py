@@ -33,7 +33,7 @@ SOLE_HOLDER: Final = 2
 
 
 def restore(version: List) -> Any:
-    """Give a superseded version a buffer again, and return that buffer."""
+    """Restore the buffer of a superseded version, and return it."""
     path: list[tuple[List, int, Any]] = []
     newest = version
     while (buffer := _buffer_of(newest)) is None:

@@ -255,6 +255,17 @@ class PersistentDict(DictVersion):
         return self
 
     @preemptible_passthrough
+    def put_in_row(self, key: Any, value: Any = None) -> Self:
+        """Apply `put` with a native key, in place if only one container refers to this table.
+
+        The caller must drop that reference next, and must not have this table in a variable.
+        """
+        if getrefcount(self) == 2 and self._undo_log is None and getrefcount(self.entries) == 2:
+            self.entries[key] = value  # type: ignore[index]
+            return self
+        return self.put(key, value)
+
+    @preemptible_passthrough
     def delete_in_place(self, key: Any) -> Self:
         """Apply `delete` in place, with the same requirements as `put_in_place`."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):

@@ -18,6 +18,7 @@ from meshc.diagnostics import render
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.fuzz.differential.compare import Mismatch, Rejected
 from tests.fuzz.differential.generator import generate_program
+from tests.fuzz.generators.random_grids import random_grid
 from tests.fuzz.generators.random_handlers import random_handlers
 from tests.fuzz.generators.random_state import random_service, random_state
 from tests.fuzz.soundness.execution import Run, execute
@@ -70,13 +71,15 @@ def check_random_project(rng: Random) -> None:
 
 def random_project(rng: Random) -> Sources:
     """Return the modules of a random program that has at least two, by file name."""
-    (kind,) = rng.choices(["state", "service", "typed", "handlers"], [4, 3, 3, 2])
+    (kind,) = rng.choices(["state", "service", "typed", "handlers", "grid"], [4, 3, 3, 2, 1])
     while True:
         seed = rng.getrandbits(32)
         if kind == "typed":
             text = generate_program(rng)
         elif kind == "handlers":
             text = random_handlers(rng)
+        elif kind == "grid":
+            text = random_grid(rng)
         else:
             text = random_state(seed)[0] if kind == "state" else random_service(seed)
         if rng.random() < _WAITING_SHARE:

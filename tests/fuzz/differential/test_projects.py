@@ -45,7 +45,7 @@ def test_random_projects_expose_an_update_of_a_shared_argument(monkeypatch) -> N
 
 
 def test_random_handlers_expose_a_claim_that_ignores_aliases(monkeypatch) -> None:
-    def claim(module, table):
+    def claim(module, table, _is_actor):
         py = module.python
         function = module.runtime("meshrt.values.collections.claimed_tables", "claim_table")
         return py.expression(py.call(function, [py.constant(True), table]))

@@ -34,6 +34,34 @@ end
 fn risk(k :: Int) -> Int = 9 / (k - 7)
 """
 
+# The actor makes enough updates to get its own copies of the tables.
+_WORKER = """\
+actor worker(to :: Pid<Fun() -> String>, s :: State, given :: Map<Int, Int>) do
+  receive do
+    -1 ->
+      let text = "done ${s.count} ${s.a.to_list()} ${s.inner.b.to_list()} ${s.rows.get(0)}"
+      send(to, fn -> text end)
+    k ->
+      let s = UPDATE
+      SENT
+      worker(to, s, given)
+  end
+end
+
+fn collect() do
+  let text = receive do show -> show() <> "" end
+  println(text)
+  if not text.starts_with("done") do collect() end
+end
+
+fn work(first :: Map<Int, Int>) do
+  let p = spawn(worker, self(), fresh(first, 2), first)
+  for i in 0..150 do send(p, i % 7) end
+  send(p, -1)
+  collect()
+end
+"""
+
 # The next version of the map `M`.
 _MAP_UPDATES = [
     *["M.put(k, s.count)", "M.delete(k)"] * 3,
@@ -66,7 +94,7 @@ _REPLIES = [
 
 
 def random_handlers(random: Random) -> str:
-    """Return the source of a program with one service."""
+    """Return the source of a program with a service and an actor."""
 
     def update() -> str:
         before, found, rest = random.choice(_STATE_UPDATES).partition("UPDATE(")
@@ -87,8 +115,11 @@ def random_handlers(random: Random) -> str:
         handlers.append("\n".join([f"{head} do |s|", *body, "end"]))
         uses.append((f"Store.step{number}", is_call))
     size = random.choice([2, 20])
+    sent = random.choice(["()", "()", 'if k == 4 do send(to, fn -> "${s}" end) end'])
+    worker = _WORKER.replace("UPDATE", update()).replace("SENT", sent)
     main = [f"let first = table({size})", f"let p = Store.start({size}, FIRST)", "Timer.sleep(1)"]
     main[1] = main[1].replace("FIRST", random.choice(["first", "table(3)"]))
+    main += ["work(first)"] * (random.random() < 0.4)
     shown = ["first"]
     for number in range(12):
         client, is_call = random.choice(uses)
@@ -105,5 +136,5 @@ def random_handlers(random: Random) -> str:
     members.append("call State() :: State do |s|\n(s, s)\nend")
     main.append('println("${Store.state(p)}")')
     return "\n".join(
-        [_PRELUDE, "service Store do", *members, "end\n", "fn main() do", *main, "end\n"]
+        [_PRELUDE, worker, "service Store do", *members, "end\n", "fn main() do", *main, "end\n"]
     )

@@ -260,6 +260,37 @@ def test_state_of_a_key_or_an_entity_is_never_updated_in_place(annotation: str) 
     assert is_persistent == bool(annotation)
 
 
+TALLY = """
+actor tally(to :: Pid<Int>, s :: Stock) do
+  receive do
+    -1 -> send(to, s.levels.get(1))
+    k -> tally(to, STEP)
+  end
+end"""
+
+
+def test_actor_updates_its_own_copy_of_its_argument_in_place(run: Run) -> None:
+    body = """
+        let first = stock(20)
+        let p = spawn(tally, self(), first)
+        for k in 0..1000 do send(p, k % 20) end
+        send(p, -1)
+        receive do n -> println("${n + 0} ${first.levels == numbers(20)}") end"""
+    result = run(body, rest=TALLY.replace("STEP", "%{s | levels: raised(s.levels, k)}"))
+    assert result.output == "51 true\n"
+    assert result.updates >= 850
+
+
+def test_crash_report_of_an_actor_shows_the_state_before_the_turn(run: Run) -> None:
+    body = """
+        let p = spawn(tally, self(), stock(1))
+        for _ in 0..200 do send(p, 1) end
+        send(p, 0)
+        Timer.sleep(1)"""
+    step = "%{s | levels: s.levels.put(0, k), count: 1 / k}"
+    assert "levels: %{0 => 1}," in run(body, rest=TALLY.replace("STEP", step)).errors
+
+
 def test_claim_respects_a_reader_of_the_dict() -> None:
     table = Map({1: 1})
     entries = table.entries
