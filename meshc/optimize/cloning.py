@@ -57,7 +57,8 @@ def clone_functions(module: ModuleContext, body: Statements) -> Linking[None]:
     symbols = imported | {name: (home, name) for name in functions}
     uses = {name: _Uses([node], symbols) for name, node in functions.items()}
     statements = _Uses(filter(_is_root_statement, body), symbols)
-    graph = {(home, ""): (_ROOT, False, [], [*statements.callees(), *statements.values])}
+    mentioned = [*statements.callees(), *statements.values]
+    graph: dict[Symbol, _Node] = {(home, ""): (_ROOT, False, [], mentioned)}
     for name, (visibility, gains) in _kinds(module, functions).items():
         graph[home, name] = visibility, gains, uses[name].callees(), uses[name].values
     plan: _Plan = yield request(plan_clones, graph)
@@ -79,7 +80,8 @@ def clone_functions(module: ModuleContext, body: Statements) -> Linking[None]:
     module.cycles += [Cycle(CLONE_PREFIX + n, of) for n, of in module.cycles if n in cloned]
     for name in callers:
         uses[name].redirect(available)
-    # A module can get a value from a clone without importing the module of its type.
+    # A module can read the fields of a type that it does not import. The analyses know only the
+    # types of the modules whose exports have been looked up (`meshc.lower.constructors`).
     for home_of_type in sorted({source for each in uses.values() for source in each.type_homes}):
         if module.linked and home_of_type in module.effects.modules:
             module.exports(home_of_type)

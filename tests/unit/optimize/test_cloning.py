@@ -432,3 +432,40 @@ fn main() = spawn(fn -> println("${run(1)}") end)
     sources = CHAIN | {"main": f"import Sizes\n{main}", "sizes": sizes}
     assert "mesh_constructor" not in functions(sources)["Store.__clone_add"]
     assert load(sources)["main"].run(1) == 3
+
+
+def test_local_of_a_derived_decoder_is_not_redirected(load: Loader) -> None:
+    main = """\
+struct Box<T> do
+  value :: T
+end deriving(Json)
+pub fn decode_T(items :: List<Int>) -> Int = items.length()
+fn run() -> Int do
+  let box :: Box<Int> = Box.from_json("{\\"value\\": 7}").unwrap()
+  box.value + decode_T([1])
+end
+fn main() = println("${run()}")
+"""
+    assert clones({"main": main}) == ["Main.decode_T"]
+    assert load({"main": main})["main"].run() == 8
+
+
+def test_merged_loop_of_clones_is_unboxed() -> None:
+    steps = """\
+pub fn even(items :: List<Int>, n :: Int) -> Int = if n > 4 do items.get(0) else odd(items, n) end
+fn odd(items :: List<Int>, n :: Int) -> Int = even(items, n + 1)
+"""
+    main = 'import Steps\nfn main() = println("${Steps.even([1], 0)}")\n'
+    assert "__clone_even([1], 0)" in functions({"steps": steps, "main": main})["Main.main"]
+
+
+def test_field_read_shares_nothing_without_an_import_of_its_type() -> None:
+    main = """\
+import Store
+fn main() do
+  let shelf = Store.create()
+  let size = shelf.seen.size()
+  println("${Store.add(shelf, size + 1).seen.size()}")
+end
+"""
+    assert "Shelf(" not in functions(CHAIN | {"main": main})["Store.__clone_add"]
