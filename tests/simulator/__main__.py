@@ -86,7 +86,7 @@ class _Check:
 
     def _search(self) -> str:
         first = self._options.first_seed
-        limit = max(self._options.cpu_limit, planted_bugs.allowance(self.name))
+        limit = self._options.cpu_limit
         options = "--sim-no-shrink", "-j", "1", *(_seeds(first, _SEARCH_SEEDS) if first else ())
         outcome = self._simulate("the search", *options, cpu_limit=limit)
         self.cells["CPU s"] = f"{outcome.seconds:.1f}"

@@ -103,12 +103,6 @@ def names() -> list[str]:
     return sorted(path.name.removesuffix(_SUFFIX) for path in BUGS.glob(f"*{_SUFFIX}"))
 
 
-def allowance(name: str) -> int:
-    """Return the CPU seconds that the header of a known slow bug allows its search, or 0."""
-    match = re.search(r"^# CPU limit: (\d+)", (BUGS / f"{name}{_SUFFIX}").read_text(), re.MULTILINE)
-    return int(match[1]) if match else 0
-
-
 def shows_bug(name: str, outcome: Outcome) -> bool:
     """Return whether a seed has failed with the symptom of the bug `name`."""
     source = (BUGS / f"{name}{_SUFFIX}").read_text()

@@ -37,6 +37,21 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
     assert results["Sim.at strikes exactly at the event"].summary.endswith("; faults: 3 crash")
 
 
+@pytest.mark.parametrize(
+    ("seed", "fault"),
+    [
+        ("4", r"pause a \(before sql UPDATE t\)|resume a"),
+        ("12", r"delay one operation of a by \d+ ms \(after sql SELECT t\)"),
+    ],
+    ids=["pause", "delay"],
+)
+def test_focused_plan_strikes_between_a_read_and_a_write(seed: str, fault: str) -> None:
+    results = outcomes("faults/focused.test.mpl", "--sim-seed", seed)
+    for name, pattern in ("all kinds", fault), ("only skew", "skew a .*"):
+        faults = re.findall(r" fault +(.*)", results[name].output)
+        assert faults and all(re.fullmatch(pattern, text) for text in faults), faults
+
+
 def test_overlapping_faults() -> None:
     results = dict(outcomes("faults/overlaps.test.mpl", "-j", "1"))
     assert "Sim.at had no effect" in results.pop("only the first Sim.at has an effect").failure

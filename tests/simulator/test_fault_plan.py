@@ -4,7 +4,13 @@ from random import Random
 
 import pytest
 
-from meshrt.sim.faults.fault_plan import KINDS, PlannedFault, draw_plan, short_timeouts
+from meshrt.sim.faults.fault_plan import (
+    KINDS,
+    PlannedFault,
+    draw_focused_plan,
+    draw_plan,
+    short_timeouts,
+)
 from meshrt.sim.results import with_machine
 
 
@@ -21,6 +27,28 @@ def test_every_fault_is_repaired_in_time(ms: int) -> None:
         assert sum(fault.kind not in ("delay", "stall", "repeat") for fault in plan) <= 10
         for fault in plan:
             assert 0 <= fault.earliest <= fault.latest <= fault.latest + fault.duration <= ms
+
+
+@pytest.mark.parametrize("ms", [0, 1, 99, 60_000])
+@pytest.mark.parametrize("kind", ["pause", "delay"])
+def test_every_focused_fault_is_repaired_in_time(kind: str, ms: int) -> None:
+    for seed in range(100):
+        for fault in draw_focused_plan(Random(seed), "abc", kind, ms):
+            assert 0 <= fault.earliest <= fault.latest <= fault.latest + fault.duration <= ms
+
+
+def test_focused_pause_is_alone_and_long() -> None:
+    for seed in range(100):
+        (pause,) = draw_focused_plan(Random(seed), "abc", "pause", 30_000)
+        assert pause.duration > 15_000
+
+
+def test_focused_fault_accepts_any_event_until_the_run_has_one_in_its_focus() -> None:
+    (pause,) = draw_focused_plan(Random(0), "abc", "pause", 30_000)
+    read, write = "before sql SELECT t", "before sql UPDATE t"
+    assert not pause.ignores(read, [read])
+    assert pause.ignores(read, [read, write])
+    assert not pause.ignores(write, [read, write])
 
 
 def test_seeds_use_different_subsets_of_the_kinds() -> None:

@@ -142,6 +142,8 @@ class _Injection:
             return event_digest(event) == digest and number >= count
         if chaos.elapsed < fault.earliest or fault.earliest == fault.latest:
             return False
+        if fault.ignores(event, boundaries.COUNTS):
+            return False
         self._repetitions[event] += 1
         return self._random.random() < fault.hazard(chaos.elapsed, self._repetitions[event], rarity)
 
@@ -163,7 +165,7 @@ class _Injection:
 
         `occurrence` is the event at which it was aimed, or None if its planned time has come.
         """
-        chaos, (kind, _, arguments, _, _, duration, _) = self._chaos, self._fault
+        chaos, (kind, _, arguments, _, _, duration, *_) = self._chaos, self._fault
         if not (self.is_pending and self._can_strike(name)):
             return
         self.is_pending, self.is_active = False, kind not in ("reset", *OPERATION_EVENTS)
@@ -282,7 +284,12 @@ def _inject_plan(
     if not execution:
         _vary_timeouts(ms)
     sim.coverage.offered.update(kinds)
-    plan = fault_plan.draw_plan(sim.stream("chaos", execution), chaos.names, external, kinds, ms)
+    random, kind = sim.stream("chaos", execution), fault_plan.focused_kind(sim.options.seed)
+    # Only a program that a delay can affect has the events at which a focused plan aims.
+    if kind in kinds and _is_relevant("delay"):
+        plan = fault_plan.draw_focused_plan(random, chaos.names, kind, ms)
+    else:
+        plan = fault_plan.draw_plan(random, chaos.names, external, kinds, ms)
     chaos.injections = [
         _Injection(chaos, fault, number, ms)
         for number, fault in enumerate(plan, sim.planned)

@@ -1,10 +1,10 @@
 """The random plan of one call of `Sim.chaos`. All functions are pure, apart from their generator.
 
-Each plan uses a random subset of the kinds, because faults that are always mixed mask each other
-(Groce et al., "Swarm Testing", 2012).
+A mixed plan uses a random subset of the kinds, because faults that are always mixed mask each other
+(Groce et al., "Swarm Testing", 2012). A focused plan has a single kind, and aims at few events.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from random import Random
 from typing import Any, Final, NamedTuple
 
@@ -27,6 +27,21 @@ OPERATION_EVENTS: Final = {
     "repeat": ("after step ",),
 }
 """The kinds that affect one operation, each with the prefixes of the events that announce one."""
+
+# At these events, a fault makes the program act on outdated information. A pause holds an effect
+# that the program has already decided on, and a delay holds a value that it has read.
+_FOCUS_EVENTS: Final = {
+    "pause": (
+        *(f"before sql {write} " for write in ("INSERT", "UPDATE", "DELETE", "REPLACE")),
+        *("before commit ", "before request ", "before step "),
+    ),
+    "delay": ("after sql SELECT ", "after reply "),
+}
+
+# The kind of the focused plan of each seed, or "". The length shares no factor with the periods of
+# the other choices that depend on the seed's remainder.
+_FOCUS_CYCLE: Final = ("", "", "", "", "pause", "delay", "")
+_FOCUSED_DELAYS: Final = 10
 
 NETWORK_KINDS: Final = ("partition", "cut", "reset")
 """The kinds that need two machines."""
@@ -72,6 +87,8 @@ class PlannedFault(NamedTuple):
 
     Attributes:
         breadth: The typical number of different events that the fault lets pass.
+        focus: The prefixes of the events that the fault prefers. Once the run has had such an
+            event, the fault lets all others pass.
     """
 
     kind: str
@@ -81,6 +98,13 @@ class PlannedFault(NamedTuple):
     latest: int
     duration: int
     breadth: float
+    focus: tuple[str, ...] = ()
+
+    def ignores(self, event: str, seen: Iterable[str]) -> bool:
+        """Return whether `event` is outside the focus, and an event of `seen` is inside it."""
+        if not self.focus or event.startswith(self.focus):
+            return False
+        return any(other.startswith(self.focus) for other in seen)
 
     def hazard(self, elapsed: float, repetitions: int, rarity: float) -> float:
         """Return the probability that the fault strikes at a boundary.
@@ -111,6 +135,32 @@ def draw_plan(
     chosen = random.choices(subset, weights, k=random.randint(1, _MAX_FAULTS))
     chosen += [kind for kind in chosen if kind in _MILD_KINDS] * (_MILD_PER_FAULT - 1)
     plan = [_draw_fault(random, names, external, kind, ms) for kind in chosen]
+    return sorted(plan, key=lambda fault: fault.earliest)
+
+
+def focused_kind(seed: int) -> str:
+    """Return the kind of fault for `draw_focused_plan`, or "" if the seed has a mixed plan."""
+    return _FOCUS_CYCLE[seed % len(_FOCUS_CYCLE)]
+
+
+def draw_focused_plan(
+    random: Random, names: Sequence[str], kind: str, ms: int
+) -> list[PlannedFault]:
+    """Return one long pause or several delays, which make the program act on outdated information.
+
+    Such a bug shows only if the other machines keep working, so any other fault masks it.
+    """
+    plan = []
+    for _ in range(1 if kind == "pause" else _FOCUSED_DELAYS):
+        fault = _draw_fault(random, names, (), kind, ms)
+        if kind == "pause":
+            fault = fault._replace(duration=_long_duration(random, ms))
+        # Few events are in the focus, so the fault lets few pass. Its start spreads it over time.
+        last = ms - fault.duration
+        earliest = random.randint(0, last * 3 // 4)
+        plan.append(
+            fault._replace(earliest=earliest, latest=last, breadth=1, focus=_FOCUS_EVENTS[kind])
+        )
     return sorted(plan, key=lambda fault: fault.earliest)
 
 
@@ -148,10 +198,14 @@ def _draw_duration(random: Random, kind: str, ms: int) -> int:
         return log_uniform(random, _SHORTEST, min(ms // 2, _MAX_DELAY))
     draw = random.random() if kind in _LASTING_KINDS else 1
     if draw < _LONG_SHARE:
-        return round(ms * random.uniform(0.55, 0.8))
+        return _long_duration(random, ms)
     if draw < _LONG_SHARE + _UNDETECTED_SHARE:
         return round(min(ms, settings.NET_TICKTIME_MS.default) * random.uniform(0.4, 0.9))
     return log_uniform(random, _SHORTEST, ms)
+
+
+def _long_duration(random: Random, ms: int) -> int:
+    return round(ms * random.uniform(0.55, 0.8))
 
 
 def log_uniform(random: Random, shortest: int, longest: int) -> int:

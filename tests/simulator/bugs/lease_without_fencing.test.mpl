@@ -2,8 +2,6 @@
 # Fault: A pause between the leader's read and its write that outlasts the lease.
 # Fix: Reject a write whose token is not the latest.
 # Symptom: "unique" is violated
-# CPU limit: 150
-# About one seed in 60 finds it, because the lost lease usually stops the leader before its write.
 
 import Harness
 

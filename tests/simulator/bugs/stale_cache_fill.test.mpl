@@ -8,7 +8,6 @@
 # ignores a fill from an earlier generation, as memcached does with leases.
 #
 # Symptom: the cache serves an old price
-# CPU limit: 150. The search misses the usual limit, because a seed of this workload takes seconds.
 
 import Harness
 
