@@ -1,12 +1,20 @@
 """`Math`: mathematical functions. A Float result that is undefined is NaN, not a panic."""
 
 import math
+from math import acos as math_acos
+from math import asin as math_asin
+from math import atan as math_atan
+from math import atan2 as math_atan2
 from math import ceil as math_ceil
 from math import cos as math_cos
+from math import exp as math_exp
 from math import floor as math_floor
+from math import inf, nan, sqrt
 from math import log as math_log
-from math import nan, sqrt
+from math import log2 as math_log2
+from math import log10 as math_log10
 from math import sin as math_sin
+from math import tan as math_tan
 
 from meshrt.library.functions import mesh, mesh_value
 from meshrt.values import INT_MIN, Panic, display, truncate
@@ -88,17 +96,22 @@ def power(base: float, exponent: float) -> float:
 
     Example: Math.pow(2.0, 10.0)  # => 1024.0
     """
+    return base**2.0 if exponent == 2.0 and abs(base) < 1e150 else any_power(base, exponent)
+
+
+def any_power(base: float, exponent: float) -> float:
+    """Implement `Math.pow`, also where Python would raise."""
     try:
         return math.pow(base, exponent)
     except OverflowError:
         odd = exponent.is_integer() and exponent % 2.0 == 1.0
-        return -math.inf if base < 0.0 and odd else math.inf
+        return -inf if base < 0.0 and odd else inf
     except ValueError:
         if base:
-            return math.nan
+            return nan
         # Zero to a negative power: a pole, with the sign of zero for odd exponents.
         odd = exponent.is_integer() and exponent % 2.0 == 1.0
-        return math.copysign(math.inf, base) if odd else math.inf
+        return math.copysign(inf, base) if odd else inf
 
 
 @mesh("Math.sqrt", "(Float) -> Float")
@@ -149,15 +162,13 @@ def exponential(number: float) -> float:
 
     Example: Math.exp(0.0)  # => 1.0
     """
-    try:
-        return math.exp(number)
-    except OverflowError:
-        return math.inf
+    # The bound is the logarithm of the largest Float.
+    return inf if number > 709.782712893384 else math_exp(number)
 
 
 def no_logarithm(number: float) -> float:
     """Return the logarithm where Python would raise: -inf for zero, and otherwise NaN."""
-    return nan if number else -math.inf
+    return nan if number else -inf
 
 
 @mesh("Math.log", "(Float) -> Float")
@@ -175,7 +186,7 @@ def log2(number: float) -> float:
 
     Example: Math.log2(1024.0)  # => 10.0
     """
-    return math.log2(number) if number > 0.0 else no_logarithm(number)
+    return math_log2(number) if number > 0.0 else no_logarithm(number)
 
 
 @mesh("Math.log10", "(Float) -> Float")
@@ -184,7 +195,7 @@ def log10(number: float) -> float:
 
     Example: Math.log10(1000.0)  # => 3.0
     """
-    return math.log10(number) if number > 0.0 else no_logarithm(number)
+    return math_log10(number) if number > 0.0 else no_logarithm(number)
 
 
 @mesh("Math.sin", "(Float) -> Float")
@@ -211,7 +222,7 @@ def tan(angle: float) -> float:
 
     Example: Math.tan(0.0)  # => 0.0
     """
-    return math.tan(angle) if math.isfinite(angle) else math.nan
+    return math_tan(angle) if angle - angle == 0.0 else nan
 
 
 @mesh("Math.asin", "(Float) -> Float")
@@ -220,7 +231,7 @@ def asin(number: float) -> float:
 
     Example: Math.asin(1.0)  # => Math.pi / 2.0
     """
-    return math.asin(number) if -1.0 <= number <= 1.0 else math.nan
+    return math_asin(number) if abs(number) <= 1.0 else nan
 
 
 @mesh("Math.acos", "(Float) -> Float")
@@ -229,7 +240,7 @@ def acos(number: float) -> float:
 
     Example: Math.acos(-1.0)  # => Math.pi
     """
-    return math.acos(number) if -1.0 <= number <= 1.0 else math.nan
+    return math_acos(number) if abs(number) <= 1.0 else nan
 
 
 @mesh("Math.atan", "(Float) -> Float")
@@ -238,7 +249,7 @@ def atan(number: float) -> float:
 
     Example: Math.atan(1.0)  # => Math.pi / 4.0
     """
-    return math.atan(number)
+    return math_atan(number)
 
 
 @mesh("Math.atan2", "(Float, Float) -> Float")
@@ -247,4 +258,4 @@ def atan2(y: float, x: float) -> float:
 
     Example: Math.atan2(1.0, 0.0)  # => Math.pi / 2.0
     """
-    return math.atan2(y, x)
+    return math_atan2(y, x)
