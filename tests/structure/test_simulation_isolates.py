@@ -22,7 +22,6 @@ STATE = {
     "meshrt.values.calendar.format_codes._token_cache": "a cache of parsed formats",
     "meshrt.values.json.parse._scanners": "a cache of parsers",
     "meshrt.values.json.parsed_documents._entries": "a cache of parsed documents",
-    "meshrt.values.json.pointer._normalized": "a cache of the last parsed document",
     "meshrt.cluster.wire.messages.MESSAGES": "filled at import",
     "meshrt.values.adt.TYPES": "exchanged when an isolate is entered",
     "meshrt.values.adt.CURSORS": "keyed by class",

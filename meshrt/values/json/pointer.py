@@ -7,7 +7,7 @@ from meshrt.values.json.canonical import canonical, canonical_at_once
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.numerals import Numeral, canonical_numeral
 from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
-from meshrt.values.json.parsed_documents import tree_of
+from meshrt.values.json.parsed_documents import entry_of, remember
 lazy from meshrt.values.json.decode import Decoder
 
 __mesh_preemptible__ = True
@@ -15,35 +15,31 @@ __mesh_preemptible__ = True
 # This exceeds the depth of any document, so the unsplit rest of a longer path is never used.
 _MAX_STEPS = 1000
 
-# The last result of `normalize`, and the tree of its input. That tree still has the input's order
-# of members and spelling of numbers.
-_normalized: tuple[str, Any] = ("null", None)
-
 
 def normalize(text: str) -> str:
     """Return a document in canonical form, ready for lookups. Raises JsonSyntaxError."""
-    global _normalized
     tree = parse(text)
-    if len(text) > MAX_SINGLE_SCAN:
-        # The program may never look anything up, and a large tree would waste memory.
-        return canonical(tree)
-    document = canonical_at_once(tree)
-    _normalized = document, tree
+    document = canonical(tree) if len(text) > MAX_SINGLE_SCAN else canonical_at_once(tree)
+    remember(document, tree, False)
     return document
 
 
 def find_part(document: str, path: str, decode: Decoder) -> Variant:
     """Decode the value at `path`. Return `None` if it is missing, null or of another type."""
-    if path and path[0] != "/":
+    steps = path.split("/", _MAX_STEPS)
+    if steps.pop(0):
         raise Panic(f"Json.find: the path must start with `/`, got {path}")
-    text, tree = _normalized
-    if document is not text:
-        part = _follow(tree_of(document), path)
-    elif (part := _follow(tree, path)).__class__ is Numeral:
-        part = canonical_numeral(part).encode()
-    elif part.__class__ is dict or part.__class__ is list:
+    if "~" in path:
+        steps = [step.replace("~1", "/").replace("~0", "~") for step in steps]
+    _, tree, is_exact = entry_of(document)
+    part = _follow(tree, steps)
+    if not is_exact:
         # A Map would reveal the order of the input, and a Decimal its spelling.
-        part = _follow(tree_of(document), path)
+        cls = part.__class__
+        if cls is Numeral:
+            part = canonical_numeral(part).encode()
+        elif cls is dict or cls is list:
+            part = _follow(entry_of(document, True)[1], steps)
     if part is None:
         return NONE
     try:
@@ -52,20 +48,19 @@ def find_part(document: str, path: str, decode: Decoder) -> Variant:
         return NONE
 
 
-def _follow(tree: Any, path: str) -> Any:
-    """Return the part of `tree` at `path`, or None."""
-    for step in path.split("/", _MAX_STEPS)[1:]:
+def _follow(tree: Any, steps: list[str]) -> Any:
+    """Return the part of `tree` that the keys and indexes in `steps` lead to, or None."""
+    for step in steps:
         if tree.__class__ is dict:
-            tree = tree.get(step.replace("~1", "/").replace("~0", "~"))
-        elif tree.__class__ is list and _is_index(step) and int(step) < len(tree):
-            tree = tree[int(step)]
+            tree = tree.get(step)
+        elif (
+            tree.__class__ is list
+            # An index has at most 19 ASCII digits, without leading zeros.
+            and (step.isdecimal() and step.isascii() and len(step) < 20)
+            and (step[0] != "0" or step == "0")
+            and (index := int(step)) < len(tree)
+        ):
+            tree = tree[index]
         else:
             return None
     return tree
-
-
-def _is_index(step: str) -> bool:
-    """Return whether `step` is an array index: at most 19 digits, without leading zeros."""
-    return (
-        step.isdecimal() and step.isascii() and len(step) < 20 and (step[0] != "0" or step == "0")
-    )

@@ -1,13 +1,16 @@
 """`Json.find` and `Json.pretty`, compared with reference implementations in Python."""
 
+import gc
 import json
 import sys
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.process.scheduling.preemption import is_safepoint
 from meshrt.std import json as mesh_json
 from meshrt.values import NONE, Panic, Some
 from meshrt.values.collections.chunked import CHUNK_SIZE
@@ -16,8 +19,14 @@ from meshrt.values.json import parsed_documents
 from meshrt.values.json.canonical import canonical
 from meshrt.values.json.decimals import json_to_decimal
 from meshrt.values.json.decode import json_to_int, json_to_json, json_to_list, json_to_map
-from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
-from meshrt.values.json.parsed_documents import MAX_DOCUMENTS, MIN_KEPT_LENGTH
+from meshrt.values.json.parse import parse
+from meshrt.values.json.parsed_documents import (
+    LARGEST,
+    MAX_DOCUMENTS,
+    MAX_KEPT_LENGTH,
+    MIN_KEPT_LENGTH,
+    entry_of,
+)
 from meshrt.values.json.pointer import find_part, normalize
 from meshrt.values.json.pretty import pretty_print
 
@@ -56,7 +65,9 @@ def test_pretty_output_matches_python_json_module(tree: Any) -> None:
 
 
 @pytest.mark.parametrize(
-    "path", ["/1", "/-1", "/00", "/-", "/+0", "/٠", "/ 0", "/0/0", "/", f"/{'9' * 99}"]
+    "path",
+    ["/1", "/-1", "/00", "/-", "/+0", "/٠", "/ 0", "/0/0", "/", f"/{'9' * 5000}"],
+    ids=lambda path: path[:9],
 )
 def test_invalid_array_index_returns_none(path: str) -> None:
     assert find_part("[7]", path, json_to_int) is NONE
@@ -72,7 +83,7 @@ def test_pointer_is_unescaped_only_once() -> None:
 
 
 @pytest.fixture
-def parsed(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+def parsed(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
     """Return the lengths of the documents that lookups parse."""
     lengths: list[int] = []
 
@@ -82,7 +93,10 @@ def parsed(monkeypatch: pytest.MonkeyPatch) -> list[int]:
 
     monkeypatch.setattr(parsed_documents, "parse", counting)
     monkeypatch.setattr(parsed_documents, "_entries", [])
-    return lengths
+    callbacks = gc.callbacks.copy()
+    gc.callbacks[:] = [each for each in callbacks if each is not parsed_documents._release_unused]
+    yield lengths
+    gc.callbacks[:] = callbacks
 
 
 def padded(number: int, length: int = MIN_KEPT_LENGTH) -> str:
@@ -125,10 +139,63 @@ def test_cache_releases_short_documents_and_those_that_the_program_dropped(
     assert (len(parsed), len(parsed_documents._entries)) == (4, 1)
 
 
-def test_parsing_a_large_document_retains_nothing() -> None:
-    document = normalize(padded(0, MAX_SINGLE_SCAN))
-    unshared = padded(0)
-    assert sys.getrefcount(document) == sys.getrefcount(unshared)
+def test_cache_limits_the_total_length(parsed: list[int]) -> None:
+    documents = [padded(number, MAX_KEPT_LENGTH // 2) for number in range(LARGEST + 5)]
+    for document in documents:
+        entry_of(document)
+    assert len(parsed_documents._entries) == LARGEST + 2
+
+
+def test_largest_documents_stay_cached_whatever_their_length(parsed: list[int]) -> None:
+    documents = [padded(number, MAX_KEPT_LENGTH) for number in range(LARGEST)]
+    documents = [padded(0), *documents, padded(1), padded(2)]
+    for document in documents * 2:
+        entry_of(document)
+    assert len(parsed) == len(documents)
+
+
+def test_collection_releases_a_large_document_only_after_it_is_dropped(parsed: list[int]) -> None:
+    entry_of(padded(0, MAX_KEPT_LENGTH))
+    document = normalize(padded(1, MAX_KEPT_LENGTH))
+    gc.collect(0)
+    assert len(parsed_documents._entries) == 1
+    del document
+    gc.collect(0)
+    assert parsed_documents._entries == []
+    assert gc.callbacks.count(parsed_documents._release_unused) == 1
+
+
+def test_tree_of_an_earlier_document_without_lookups_is_released(parsed: list[int]) -> None:
+    documents = [normalize(padded(number)) for number in range(3)]
+    assert [entry[0] for entry in parsed_documents._entries] == documents[-1:]
+
+
+def test_document_that_two_processes_parse_at_once_is_released(
+    parsed: list[int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def preempted(text: str) -> Any:
+        monkeypatch.setattr(parsed_documents, "parse", parse)
+        return entry_of(text)[1]
+
+    monkeypatch.setattr(parsed_documents, "parse", preempted)
+    entry_of(padded(0))
+    entry_of("1")
+    assert parsed_documents._entries == [("1", 1, True)]
+
+
+def test_parsing_is_preemptible_but_the_collector_callback_is_not(
+    parsed: list[int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    verdicts = []
+
+    def probe(_argument: object) -> None:
+        verdicts.append(is_safepoint(sys._getframe(1), sys._getframe(2).f_code))
+
+    monkeypatch.setattr(parsed_documents, "parse", probe)
+    entry_of("1")
+    monkeypatch.setattr(parsed_documents, "_is_in_use", probe)
+    parsed_documents._release_unused("start", {})
+    assert verdicts == [True, False]
 
 
 @pytest.mark.parametrize(
