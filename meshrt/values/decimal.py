@@ -65,10 +65,10 @@ def decimal_of(digits: str | int = 0) -> Decimal:
 
 def parsed_decimal(text: str) -> Decimal | None:
     """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
+    if len(text) <= MAX_PARSED_LENGTH and is_decimal(text):
+        return Decimal((_exact or _load_exact()).number(text))
     trimmed = strip_text(text, WHITE_SPACE)
-    if len(trimmed) > MAX_PARSED_LENGTH or not is_decimal(trimmed):
-        return None
-    return Decimal((_exact or _load_exact()).number(trimmed))
+    return parsed_decimal(trimmed) if len(trimmed) < len(text) else None
 
 
 def is_decimal(text: str) -> bool:
