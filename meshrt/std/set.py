@@ -93,7 +93,7 @@ def union(elements: Set, others: Set) -> Set:
 def intersection(elements: Set, others: Set) -> Set:
     """Return the elements that are in both sets, in the order of the first.
 
-    Cost: O(n) for a first set of n elements.
+    Cost: O(n) for a first set of n elements, so pass the smaller set first.
 
     Example: Set.to_list(Set.intersection(Set.from_list([2, 1]), Set.from_list([1, 3])))  # => [1]
     """

@@ -5,9 +5,11 @@ Generated code calls them for operations that do not fit in an inline expression
 the only owner.
 """
 
+from itertools import islice
 lazy from typing import Any, NoReturn
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, update_dict
+from meshrt.values.native import is_plain
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
@@ -19,6 +21,9 @@ else:
 __mesh_preemptible__ = True
 
 new_deque = deque
+
+# From this ratio of sizes on, a second pass over the smaller set costs almost nothing.
+_MUCH_LARGER = 8
 
 
 def item_of(items: list[Any], index: int) -> Any:
@@ -125,7 +130,14 @@ def entries_merged(entries: dict[Any, Any], others: dict[Any, Any]) -> dict[Any,
 
 def keys_in(entries: dict[Any, None], others: dict[Any, None]) -> dict[Any, None]:
     """Implement `Set.intersection`."""
-    return {key: None for key in entries if key in others}
+    if len(entries) <= _MUCH_LARGER * len(others):
+        return {key: None for key in entries if key in others}
+    common = [key for key in others if key in entries]
+    if len(common) == 1 and is_plain(common[0]):
+        return {common[0]: None}
+    # Only a scan reveals the order of a dict's keys, and which of two equal keys it has, such as
+    # the Decimals 1.0 and 1.00.
+    return dict.fromkeys(islice((key for key in entries if key in others), len(common)))
 
 
 def keys_deleted(entries: dict[Any, None], others: dict[Any, None]) -> dict[Any, None]:
