@@ -66,6 +66,11 @@ def _comparison(path: str, type_: Descriptor, is_plain: bool) -> str:
             # Python's tuples would equate a NaN with itself.
             tests = [_comparison(f"{path}[{at}]", item, False) for at, item in enumerate(items)]
             return f"({' and '.join(tests)})"
+        case ("List", item) if item in _SCALARS and item != "Float":
+            return f"{a}.to_python() == {b}.to_python()"
+        case ("Type", *_):
+            direct = f"{a}.mesh_equals({b}, depth - 1)"
+            return f"({direct} if {_may_recurse(a)} else equal({a}, {b}, depth))"
         case (*_,):
             return f"equal({a}, {b}, depth)"
     # The value of a type parameter is often a leaf.
@@ -83,7 +88,17 @@ def _hashable(path: str, type_: Descriptor, is_plain: bool) -> str:
         case ("Tuple", *items) if items:
             parts = [_hashable(f"{path}[{at}]", item, False) for at, item in enumerate(items)]
             return f"({', '.join(parts)})"
+        case ("List", item) if item in _SCALARS:
+            return f"tuple({a}.to_python())"
+        case ("Type", *_):
+            direct = f"{a}.mesh_dict_hash(depth - 1)"
+            return f"({direct} if {_may_recurse(a)} else structural_hash({a}, depth))"
     return f"({a} if {a}.__class__ in LEAVES else structural_hash({a}, depth))"
+
+
+def _may_recurse(value: str) -> str:
+    """Return the condition for calling the generated methods of `value` directly."""
+    return f"depth and getattr({value}.__class__, 'mesh_is_derived', False)"
 
 
 def _function(cls: type[Struct | Variant], parameters: str, body: str) -> Any:

@@ -22,6 +22,7 @@ lazy from collections.abc import Iterable
 lazy from typing import Any
 
 from meshrt.values.atom import Atom
+from meshrt.values.native import is_plain
 from meshrt.values.python_objects import object_panic
 
 __mesh_preemptible__ = True
@@ -118,7 +119,11 @@ def equal(a: Any, b: Any, depth: int = MAX_RECURSION) -> bool:
     if cls in LEAVES:
         same: bool = cls is b.__class__ and a == b
         return same
-    if depth and getattr(cls, "mesh_pairs", None) is derived_pairs:
+    if cls is tuple:
+        if depth and is_plain(a):
+            same = a == b
+            return same
+    elif depth and getattr(cls, "mesh_pairs", None) is derived_pairs:
         same = a.mesh_equals(b, depth - 1)
         return same
     stack: list[tuple[Any, Any]] = [(a, b)]

@@ -11,6 +11,7 @@ from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.collections.unboxed import keys_deleted, keys_in
 from meshrt.values.native import are_plain
+from meshrt.values.structural import OWN_EQUALITY
 from meshrt.values.to_string import separated_tokens
 
 __mesh_preemptible__ = True
@@ -91,7 +92,8 @@ class Set(PersistentDict):
 
     def __hash__(self) -> int:
         """Hash the elements, ignoring their order."""
-        return hash(frozenset(self.keys()))
+        # Without an `impl` of Eq or Hash, the dict has no tokens.
+        return hash(frozenset(self.keys() if OWN_EQUALITY else self.entries or self.own_entries()))
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Set.from_iterable, (self.keys(),)
@@ -100,7 +102,9 @@ class Set(PersistentDict):
         return f"Set.from_iterable({self.to_python()!r})"
 
     def mesh_pairs(self, other: Set) -> tuple[()] | None:
-        return () if len(self) == len(other) and is_contained(self, other) else None
+        size = len(self.entries or self.own_entries())
+        is_equal = size == len(other.entries or other.own_entries()) and is_contained(self, other)
+        return () if is_equal else None
 
     def mesh_tokens(self) -> list[Any]:
         return separated_tokens("#{", self.to_python(), "}")
@@ -110,7 +114,8 @@ def is_contained(elements: Set, others: Set) -> bool:
     """Return whether every element of the first set is in the second."""
     size = len(elements.entries or elements.own_entries())
     if size <= CHUNK_SIZE and elements.matches_natively(others):
-        return elements.own_entries().keys() <= others.own_entries().keys()
+        keys = (elements.entries or elements.own_entries()).keys()
+        return keys <= (others.entries or others.own_entries()).keys()
     return size <= len(others) and all(element in others for element in elements)
 
 

@@ -41,6 +41,13 @@ FIELDS = [
     (("Tuple", "Float", OPTION), st.tuples(FLOATS, OPTIONS)),
     (("Tuple",), st.none()),
     (("List", OPTION), st.lists(OPTIONS, max_size=2).map(List.adopt)),
+    (("List", "Float"), st.lists(FLOATS, max_size=2).map(List.adopt)),
+    (
+        ("List", "Int"),
+        st.lists(st.integers(0, 1), max_size=2).map(lambda xs: List.of(9, *xs).tail()),
+    ),
+    (("Type", "Any"), OPTIONS),
+    (("Type", "Any"), st.sampled_from([1j, 2j])),
     (("Result", "Float", "Int"), st.builds(Ok, FLOATS)),
     (0, FLOATS | st.tuples(FLOATS) | st.sampled_from([1, True])),
 ]
@@ -73,8 +80,42 @@ def test_values_differ_in_their_innermost_part(depth: int) -> None:
     assert hash(a) == hash(same) != hash(other)
 
 
-def test_impl_replaces_methods_that_were_already_generated() -> None:
-    outer, inner = holder_of(0), holder_of("Int")
+def test_deep_chain_of_declared_types_does_not_overflow_the_stack() -> None:
+    holder = holder_of(("Type", "EqualityTest.Holder"))
+    a = b = holder(NONE)
+    for _ in range(20_000):
+        a, b = holder(a), holder(b)
+    assert a == b != holder(b)
+    assert hash(a) == hash(b)
+
+
+@given(st.lists(st.lists(FLOATS | st.just(2.0), max_size=2).map(List.adopt), max_size=2))
+def test_lists_compare_their_items_by_mesh_equality(rows: list[List]) -> None:
+    copies = [List.adopt([item + 0.0 for item in row]) for row in rows]
+    has_nan = any(item != item for row in rows for item in row)
+    a, b = List.adopt(rows), List.adopt(copies)
+    assert (a == a) is (a == b) is (not has_nan)
+    assert has_nan or (hash(a), *map(hash, rows)) == (hash(b), *map(hash, copies))
+
+
+def test_tuple_with_nan_differs_from_itself() -> None:
+    pair = (1, (NAN,))
+    assert not equal(pair, pair)
+
+
+def test_hash_impl_applies_to_a_field_and_to_the_elements_of_a_set() -> None:
+    outer, inner = holder_of(("Type", "EqualityTest.Holder")), holder_of("Int")
+    implement("EqualityTest.Holder", "Hash", {"hash": lambda _a: 7})
+    try:
+        assert hash(outer(inner(1))) == hash(outer(inner(2)))
+        assert hash(Set.of_list([inner(1)])) == hash(Set.of_list([inner(2)]))
+    finally:
+        OWN_EQUALITY.discard(inner)
+
+
+@pytest.mark.parametrize("type_", [0, ("Type", "EqualityTest.Holder")], ids=str)
+def test_impl_replaces_methods_that_were_already_generated(type_: Descriptor) -> None:
+    outer, inner = holder_of(type_), holder_of("Int")
     assert len({outer(inner(1)), outer(inner(2)), inner(1), inner(2)}) == 4
     implement("EqualityTest.Holder", "Eq", {"eq": lambda _a, _b: True})
     try:
