@@ -44,7 +44,7 @@ FIELDS = [
     (("List", "Float"), st.lists(FLOATS, max_size=2).map(List.adopt)),
     (
         ("List", "Int"),
-        st.lists(st.integers(0, 1), max_size=2).map(lambda xs: List.of(9, *xs).tail()),
+        st.lists(st.integers(0, 1)).map(lambda xs: List.of(9, *xs).tail()),
     ),
     (("Type", "Any"), OPTIONS),
     (("Type", "Any"), st.sampled_from([1j, 2j])),
@@ -96,6 +96,13 @@ def test_lists_compare_their_items_by_mesh_equality(rows: list[List]) -> None:
     a, b = List.adopt(rows), List.adopt(copies)
     assert (a == a) is (a == b) is (not has_nan)
     assert has_nan or (hash(a), *map(hash, rows)) == (hash(b), *map(hash, copies))
+
+
+def test_deeply_nested_list_is_hashed_without_recursion() -> None:
+    a, b = List.of(1), List.of(1)
+    for _ in range(20_000):
+        a, b = List.of(a), List.of(b)
+    assert hash(a) == hash(b)
 
 
 def test_tuple_with_nan_differs_from_itself() -> None:

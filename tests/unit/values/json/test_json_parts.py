@@ -19,7 +19,7 @@ from meshrt.values.json import parsed_documents
 from meshrt.values.json.canonical import canonical
 from meshrt.values.json.decimals import json_to_decimal
 from meshrt.values.json.decode import json_to_int, json_to_json, json_to_list, json_to_map
-from meshrt.values.json.parse import parse
+from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
 from meshrt.values.json.parsed_documents import (
     LARGEST,
     MAX_DOCUMENTS,
@@ -115,6 +115,7 @@ def test_lookups_see_the_canonical_form_and_not_the_input() -> None:
     assert find_part(document, "/a", json_to_decimal)._0.text() == "100.0"
     prices = find_part(document, "/b", lambda tree: json_to_list(tree, json_to_decimal))._0
     assert [price.text() for price in prices] == ["2.5"]
+    document = normalize('{"b": [2.50], "a": 1e2}')
     members = find_part(document, "", lambda tree: json_to_map(tree, json_to_json))._0
     assert members.keys() == ["a", "b"]
 
@@ -220,6 +221,9 @@ def test_large_document_is_encoded_in_pieces(monkeypatch: pytest.MonkeyPatch) ->
     tree = {"z": [[[7] * 3 * CHUNK_SIZE], []], "a": dict.fromkeys(map(str, range(CHUNK_SIZE)), 0)}
     assert canonical(tree) == json.dumps(tree, sort_keys=True, separators=(",", ":"))
     assert max(lengths) < CHUNK_SIZE
+    lengths.clear()
+    normalize(json.dumps([7] * (MAX_SINGLE_SCAN // 2)))
+    assert 0 < max(lengths) < CHUNK_SIZE
 
 
 def test_floats_are_written_like_numerals() -> None:
