@@ -35,6 +35,7 @@ _ALWAYS: Final = (
     "meshrt.values.collections.queue",
     "meshrt.values.collections.range",
     "meshrt.values.collections.set",
+    "meshrt.values.derived_equality",
     "meshrt.values.hashing",
     # The loader consults the aliases when a peer names a module that the program lacks.
     "meshrt.system.loading.module_aliases",
