@@ -46,7 +46,8 @@ class Memo:
     def call[P, S](self, solve: Callable[[P], S], problem: P) -> S:
         """Return `solve(problem)` for a pure function. `marshal` must support both values."""
         # Later versions of the format depend on whether equal strings are the same object.
-        key = blake2b(marshal.dumps((solve.__name__, problem), 2), digest_size=16).digest()
+        data = marshal.dumps((solve.__name__, cast("Any", problem)), 2)
+        key = blake2b(data, digest_size=16).digest()
         self.used[key] = self.earlier[key] if key in self.earlier else solve(problem)
         return cast("S", self.used[key])
 

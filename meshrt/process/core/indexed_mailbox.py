@@ -85,7 +85,7 @@ class IndexedMailbox:
         return iter([*_without_removed(self._tested), *self._untested])
 
     def __reversed__(self) -> Iterator[Any]:
-        return reversed([*self])
+        return iter([*self][::-1])
 
     def __bool__(self) -> bool:
         # This also moves `_next` past empty positions.

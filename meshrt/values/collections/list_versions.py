@@ -24,17 +24,27 @@ from sys import getrefcount
 lazy from typing import Any, Final
 
 from meshrt.values.collections.list_overlay import patch_slot
-lazy from meshrt.values.collections.list import List
 
-type Link = tuple[List, int, Any]
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Protocol
+
+    class Version(Protocol):
+        """The attributes of a `List` that this module changes."""
+
+        items: Any
+        link: Link | int | None
+
+
+type Link = tuple[Version, int, Any]
 
 SOLE_HOLDER: Final = 2
 """The result of `getrefcount(buffer)` if only that local variable and one object refer to it."""
 
 
-def restore(version: List) -> Any:
+def restore(version: Version) -> Any:
     """Restore the buffer of a superseded version, and return it."""
-    path: list[tuple[List, int, Any]] = []
+    path: list[tuple[Version, int, Any]] = []
     newest = version
     while (buffer := _buffer_of(newest)) is None:
         # The link is gone if another thread has just restored this version.
@@ -57,7 +67,7 @@ def restore(version: List) -> Any:
     return buffer
 
 
-def _buffer_of(version: List) -> Any:
+def _buffer_of(version: Version) -> Any:
     """Return the buffer of a version, or None if it is superseded."""
     try:
         return object.__getattribute__(version, "items")

@@ -26,14 +26,15 @@ class CheckedBody(httpx2.AsyncByteStream):
 
     def __init__(self, response: httpcore2.Response) -> None:
         """Wrap the body of `response`. Raises `RequestError` if `httpcore2` hides its parser."""
-        self._body: Any = response.stream
+        body: Any = response.stream
+        self._body = body
         try:
             self._parser = _PARSER(self._body)
         except AttributeError:
             raise RequestError(
                 f"Mesh does not support httpx2 {httpx2.__version__}: pip install 'httpx2<2.19'"
             ) from None
-        self._chunks: AsyncGenerator[bytes] = aiter(self._body)
+        self._chunks: AsyncGenerator[bytes] = aiter(body)
 
     def __aiter__(self) -> AsyncIterator[bytes]:
         return self._chunks
