@@ -56,7 +56,7 @@ def clone_functions(module: ModuleContext, body: Statements) -> Linking[None]:
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     symbols = imported | {name: (home, name) for name in functions}
     uses = {name: _Uses([node], symbols) for name, node in functions.items()}
-    statements = _Uses(filter(_is_root_statement, body), symbols)
+    statements = _Uses([node for node in body if _is_root_statement(node)], symbols)
     mentioned = [*statements.callees(), *statements.values]
     graph: dict[Symbol, _Node] = {(home, ""): (_ROOT, False, [], mentioned)}
     for name, (visibility, gains) in _kinds(module, functions).items():

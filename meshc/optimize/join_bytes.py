@@ -73,7 +73,8 @@ def _appended(statement: ast.stmt) -> tuple[str, list[ast.expr]] | None:
     name, value = as_assignment(statement) or ("", None)
     parts: list[ast.expr] = []
     while isinstance(value, BytesConcat):
-        value, parts = value.left, [value.right, *parts]
+        parts.insert(0, value.right)
+        value = value.left
     is_append = value is not None and parts and is_name(value, name) and not mentions(parts, name)
     return (name, parts) if is_append else None
 

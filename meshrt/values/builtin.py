@@ -3,6 +3,7 @@
 lazy from typing import Any
 
 from meshrt.values.adt import Variant
+from meshrt.values.derived_equality import GLOBALS
 from meshrt.values.structural import order
 
 __mesh_preemptible__ = True
@@ -20,6 +21,9 @@ class Some(Variant, of="Option", tag=0, derives=_DERIVES):
     def __bool__(self) -> bool:
         # Python code would take `Some(False)` and `Some(None)` for true.
         raise TypeError("the truth of a `Some` is ambiguous; match it, or compare it with None")
+
+
+GLOBALS["Some"] = Some
 
 
 class NoneVariant(Variant, of="Option", tag=1, derives=_DERIVES):

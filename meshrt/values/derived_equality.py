@@ -20,9 +20,21 @@ lazy from collections.abc import Callable, Iterator
 lazy from types import CodeType
 lazy from typing import Any
 
-from meshrt.values.builtin import Some
 from meshrt.values.structural import LEAVES, MAX_RECURSION, equal, structural_hash
-lazy from meshrt.values.adt import Descriptor, Struct, Variant
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Protocol
+
+    class _Class(Protocol):
+        """The class of a struct or variant."""
+
+        __match_args__: tuple[str, ...]
+        mesh_plain: bool
+
+
+GLOBALS = {"LEAVES": LEAVES, "equal": equal, "structural_hash": structural_hash}
+"""The globals of the generated functions. The module that defines `Some` adds that class."""
 
 _SCALARS = ("Int", "Float", "String", "Bool", "Bytes", "Atom", "Json", "DateTime", "Decimal")
 
@@ -30,7 +42,7 @@ _SCALARS = ("Int", "Float", "String", "Bool", "Bytes", "Atom", "Json", "DateTime
 _compiled: dict[str, CodeType] = {}
 
 
-def equality_of(cls: type[Struct | Variant]) -> Callable[..., bool]:
+def equality_of(cls: _Class) -> Callable[..., bool]:
     """Return the function `(a, b, depth)` that compares a value of `cls` with any object."""
     fields = list(_fields(cls))
     # The scalars may decide the result cheaply. The other fields follow in the order of `equal`.
@@ -40,20 +52,20 @@ def equality_of(cls: type[Struct | Variant]) -> Callable[..., bool]:
     return _function(cls, "a, b", " and ".join(["b.__class__ is cls", *tests]))
 
 
-def hash_of(cls: type[Struct | Variant]) -> Callable[..., int]:
+def hash_of(cls: _Class) -> Callable[..., int]:
     """Return the function `(a, depth)` that hashes a value of `cls` for Python's dict."""
     parts = [_hashable(path, type_, cls.mesh_plain) for path, type_ in _fields(cls)]
     return _function(cls, "a", f"hash((cls, {', '.join(parts)}))")
 
 
-def _fields(cls: type[Struct | Variant]) -> Iterator[tuple[str, Descriptor]]:
+def _fields(cls: _Class) -> Iterator[tuple[str, object]]:
     """Yield the path, such as `.floor`, and the type of each field. The type may be unknown."""
     types = getattr(cls, "mesh_types", None)
     for at, slot in enumerate(cls.__match_args__):
         yield f".{slot}", types[at] if types else None
 
 
-def _comparison(path: str, type_: Descriptor, is_plain: bool) -> str:
+def _comparison(path: str, type_: object, is_plain: bool) -> str:
     """Return an expression that compares the parts of `a` and `b` at `path`."""
     a, b = f"a{path}", f"b{path}"
     match type_:
@@ -77,7 +89,7 @@ def _comparison(path: str, type_: Descriptor, is_plain: bool) -> str:
     return f"({a} == {b} if {b}.__class__ is {a}.__class__ in LEAVES else equal({a}, {b}, depth))"
 
 
-def _hashable(path: str, type_: Descriptor, is_plain: bool) -> str:
+def _hashable(path: str, type_: object, is_plain: bool) -> str:
     """Return an expression that Python can hash in place of the part of `a` at `path`."""
     a = f"a{path}"
     match type_:
@@ -101,13 +113,13 @@ def _may_recurse(value: str) -> str:
     return f"depth and getattr({value}.__class__, 'mesh_is_derived', False)"
 
 
-def _function(cls: type[Struct | Variant], parameters: str, body: str) -> Any:
+def _function(cls: _Class, parameters: str, body: str) -> Callable[..., Any]:
     source = f"lambda {parameters}, depth={MAX_RECURSION}: {body}"
     if source not in _compiled:
         # Crash reports recognize the runtime's frames by their file and module.
         _compiled[source] = compile(source, f"{__file__} (generated)", "eval")
-    names: dict[str, object] = {"__name__": __name__, "cls": cls, "Some": Some, "LEAVES": LEAVES}
-    names |= {"equal": equal, "structural_hash": structural_hash}
+    names: dict[str, object] = {"__name__": __name__, "cls": cls, **GLOBALS}
     if not cls.mesh_plain:
         names["__mesh_preemptible__"] = True
-    return eval(_compiled[source], names)
+    function: Callable[..., Any] = eval(_compiled[source], names)
+    return function

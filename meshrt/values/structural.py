@@ -121,11 +121,11 @@ def equal(a: Any, b: Any, depth: int = MAX_RECURSION) -> bool:
         return same
     if cls is tuple:
         if depth and is_plain(a):
-            same = a == b
-            return same
+            is_same: bool = a == b
+            return is_same
     elif depth and getattr(cls, "mesh_pairs", None) is derived_pairs:
-        same = a.mesh_equals(b, depth - 1)
-        return same
+        are_equal: bool = a.mesh_equals(b, depth - 1)
+        return are_equal
     stack: list[tuple[Any, Any]] = [(a, b)]
     while stack:
         a, b = stack.pop()
@@ -307,9 +307,9 @@ _ORDERED_BY_PYTHON = frozenset({int, str})
 
 def less(a: Any, b: Any) -> bool:
     """Return Mesh's `a < b`, which is also `b > a`."""
-    return a < b if a.__class__ in _ORDERED_BY_PYTHON else order(a, b) < 0  # type: ignore[no-any-return]
+    return a < b if a.__class__ in _ORDERED_BY_PYTHON else order(a, b) < 0
 
 
 def at_least(a: Any, b: Any) -> bool:
     """Return Mesh's `a >= b`, which is also `b <= a`. It is false if a NaN decides it."""
-    return a >= b if a.__class__ in _ORDERED_BY_PYTHON else 0 <= order(a, b) < UNORDERED  # type: ignore[no-any-return]
+    return a >= b if a.__class__ in _ORDERED_BY_PYTHON else 0 <= order(a, b) < UNORDERED

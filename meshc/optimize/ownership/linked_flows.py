@@ -121,8 +121,8 @@ def _reachable(graph: _Graph, start: Iterable[str]) -> set[str]:
 
 
 @cache
-def _operands(cls: type[Step]) -> list[str]:
-    return [field.name for field in fields(cls) if field.init]
+def _operands(kind: str) -> list[str]:
+    return [field.name for field in fields(getattr(ops, kind)) if field.init]
 
 
 def _serialize(module: ModuleContext, flow: Flow, nodes: dict[ast.AST, int]) -> bytes:
@@ -130,7 +130,7 @@ def _serialize(module: ModuleContext, flow: Flow, nodes: dict[ast.AST, int]) -> 
     numbers = {step: at for at, step in enumerate(flow.steps)}
     rows = []
     for step in flow.steps:
-        operands = {name: getattr(step, name) for name in _operands(type(step))}
+        operands = {name: getattr(step, name) for name in _operands(type(step).__name__)}
         if isinstance(step, Call):
             operands["function"] = module.link_name(step.function)
         if (site := operands.get("site")) is not None:

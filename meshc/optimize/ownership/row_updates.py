@@ -70,9 +70,10 @@ def inline_rows(module: ModuleContext, function: ast.FunctionDef) -> None:
         return
     nodes = [*walk(function)]
     updates = [(node, update[1].value) for node in nodes if (update := _row_update(node))]
-    blocks = (getattr(node, part, None) for node in nodes for part in ("body", "orelse"))
+    parts = (getattr(node, part, None) for node in nodes for part in ("body", "orelse"))
+    blocks = (part for part in parts if isinstance(part, list))
     for block in blocks if updates else ():
-        for at, statement in enumerate(block if isinstance(block, list) else ()):
+        for at, statement in enumerate(block):
             # Other functions may read a global.
             if (pair := as_assignment(statement)) is None or pair[0] in module.names.used:
                 continue

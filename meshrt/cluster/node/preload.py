@@ -35,7 +35,6 @@ _ALWAYS: Final = (
     "meshrt.values.collections.queue",
     "meshrt.values.collections.range",
     "meshrt.values.collections.set",
-    "meshrt.values.derived_equality",
     "meshrt.values.hashing",
     # The loader consults the aliases when a peer names a module that the program lacks.
     "meshrt.system.loading.module_aliases",

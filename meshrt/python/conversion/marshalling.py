@@ -64,7 +64,7 @@ _lost_types: ContextVar[list[None] | None] = ContextVar("mesh lost types", defau
 
 # The length up to which a list is read item by item, and the readers of longer lists.
 _SHORT = 16
-_LIST_READERS = {
+_LIST_READERS: dict[object, Callable[[Any], list[Any]]] = {
     "Int": convert.to_ints,
     "Float": convert.to_floats,
     "String": convert.to_strs,

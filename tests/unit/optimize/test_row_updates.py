@@ -61,9 +61,7 @@ def test_row_of_a_shared_list_is_persistent() -> None:
 
 
 @pytest.mark.parametrize(("key", "in_place"), [("n * 2", True), ("n + 2", False), ("2 * 2", False)])
-def test_inner_map_is_owned_if_the_same_computation_is_its_key(
-    key: str, in_place: bool
-) -> None:
+def test_inner_map_is_owned_if_the_same_computation_is_its_key(key: str, in_place: bool) -> None:
     text = f"""
 fn main() do
   let maps = (0..4).reduce(%{{}}, fn maps :: Map<Int, Map<Int, Int>>, n ->
