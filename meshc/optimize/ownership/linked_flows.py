@@ -18,7 +18,7 @@ from meshc.lower.core import ModuleContext
 from meshc.optimize.cloning import passes_data
 from meshc.optimize.linking import Linking, Memo, request
 from meshc.optimize.ownership import ops
-from meshc.optimize.ownership.ops import Call, Flow, Step
+from meshc.optimize.ownership.ops import Call, Flow
 from meshc.optimize.ownership.sharing import Sites, owned_sites
 
 type _Graph = dict[str, list[str]]
