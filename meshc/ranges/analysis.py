@@ -18,7 +18,7 @@ which intervals alone cannot do. A unit is interpreted again whenever an interva
 changes.
 """
 
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import field
 
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
@@ -33,6 +33,9 @@ from meshc.types.environment.refs import FunctionRef, Ref, target_of
 from meshc.types.typed import TypedModule
 
 _NARROWINGS = 3
+
+SMALL: Interval = (0, 2**31 - 1)
+"""The interval that `ranges` can assume for parameters. A product of two such Ints fits."""
 
 
 @dataclass(slots=True)
@@ -78,13 +81,20 @@ class _Function:
     inner: _Unit | None
 
 
-def ranges(module: TypedModule, confined: Container[tree.Node] | None = None) -> Ranges:
+def ranges(
+    module: TypedModule,
+    confined: Container[tree.Node] | None = None,
+    small: Mapping[Key, Sequence[int]] | None = None,
+) -> Ranges:
     """Compute the intervals of a module's expressions.
 
     If `confined` is given, another node can run each closure outside of it, and each local
     function, with any captures. It can do so even if this program never creates the closure.
+
+    `small` has functions, each with the positions of parameters that are assumed to be `SMALL`.
+    The result then holds only in these functions, and only in calls with such arguments.
     """
-    return _Analysis(module, confined).solve()
+    return _Analysis(module, confined, small or {}).solve()
 
 
 def _sendable_clauses(
@@ -99,8 +109,14 @@ def _sendable_clauses(
 class _Analysis:
     """Runs the interpreter on the units of a module to a fixed point. Implements `Solver`."""
 
-    def __init__(self, module: TypedModule, confined: Container[tree.Node] | None) -> None:
+    def __init__(
+        self,
+        module: TypedModule,
+        confined: Container[tree.Node] | None,
+        small: Mapping[Key, Sequence[int]],
+    ) -> None:
         self.module = module
+        self._small = small
         self.refs = module.refs
         self._sendable = {} if confined is None else _sendable_clauses(module, confined)
         self._interpreter = Interpreter(module, self, self._sendable)
@@ -246,7 +262,10 @@ class _Analysis:
     def _run_function(self, unit: _Unit, clauses: list[tree.Clause]) -> Value:
         assert unit.key is not None
         values = [ANYTHING] * unit.key[1]
-        if unit.params is not None:
+        if unit.params is None:
+            for place in self._small.get(unit.key, ()):
+                values[place] = AbstractValue(*SMALL)
+        else:
             read = [self._unknowns.read(param, param, unit) for param in unit.params]
             values = [value for value in read if value is not None]
             if len(values) < len(read):
@@ -297,6 +316,9 @@ class _Analysis:
         unit = function.outer
         if key == self._current.key and function.inner is not None:
             unit = function.inner
+        elif key in self._small:
+            # The result of the outer unit holds only for small arguments.
+            return ANYTHING
         for param, value in zip(unit.params or (), values, strict=unit.params is not None):
             self._bind(param, value)
         return self._unknowns.read(unit.result, site, self._current)

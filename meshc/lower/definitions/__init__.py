@@ -1,1 +1,1 @@
-"""Lowering of types, services, supervisors, workflows and top-level `let`s."""
+"""Lowering of types, services, supervisors, workflows, numeric loops and top-level `let`s."""

@@ -62,7 +62,7 @@ def is_binding(f: Lowerer, pattern: tree.Pattern) -> bool:
 # ---------------------------------------------------------------- top level
 
 
-def function(module: ModuleContext, definition: Function) -> ast.stmt:
+def function(module: ModuleContext, definition: Function) -> ast.FunctionDef:
     """Lower a top-level function with all its clauses."""
     unit = (module.typed.name, definition.name, definition.arity)
     suspends = unit in module.effects.suspending
