@@ -23,7 +23,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.pyast.facts import Field, Method
+from meshc.lower.pyast.facts import Field, MergedLoop, Method
 from meshc.lower.pyast.option_result import ERR, OK, SOME, succeeds, variant_test
 from meshc.lower.pyast.rewriting import replace, with_parts
 from meshc.lower.pyast.walking import parts_of, walk
@@ -112,6 +112,7 @@ class _Scope:
         self.tested: list[ast.expr] = []
         self.returned: list[ast.expr] = []
         self._assigned: list[tuple[str, ast.expr]] = []
+        self._is_merged = False
         self._nodes: list[ast.AST] = (
             [*function.body] if isinstance(function, ast.FunctionDef) else [function.body]
         )
@@ -136,11 +137,14 @@ class _Scope:
                 self.tested.append(value)
             case ast.Compare() if test := variant_test(node):
                 self.tested.append(test[0])
+            case MergedLoop():
+                self._is_merged = True
 
     def bare_variables(self, functions: Successes) -> Successes:
         """Return the variables that get the result of a bare function, and never need its wrapper.
 
-        The call also shows that the variable has a type with a bare form.
+        The call also shows that the variable has a type with a bare form. In a `MergedLoop`, it
+        shows that only for its own assignment, so every assignment must have such a call.
         """
         chosen = {
             name: functions[callee]
@@ -150,6 +154,9 @@ class _Scope:
         }
         if not chosen:
             return chosen
+        for name, value in self._assigned if self._is_merged else ():
+            if any(functions.get(_callee(each)) != chosen.get(name) for each in _branches(value)):
+                chosen.pop(name, None)
         moved = [branch for _, value in self._assigned for branch in _branches(value)]
         uses = Counter(name for name, _ in self._assigned)
         uses.update(map(_variable, [*self.tested, *self.returned, *moved]))

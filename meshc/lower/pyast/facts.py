@@ -104,5 +104,12 @@ class MailboxScan(_Fact, ast.While):
     """The loop in which a selective `receive` finds a message and binds its variables."""
 
 
+class MergedLoop(_Fact, ast.While):
+    """The loop of some mutually recursive functions, which share the variables of the same name.
+
+    Such a variable can have another type in each of the functions.
+    """
+
+
 class ActorTailCall(_Fact, ast.Return):
     """The call with which an actor becomes another actor."""

@@ -86,3 +86,40 @@ fn make(n :: Int) -> Anything
 fn wrap(n :: Int) -> Anything!String = Ok(make(n))
 """
     check_program(program(definitions, "wrap(n).is_ok()"))
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+@pytest.mark.parametrize(
+    ("value", "result"),
+    [
+        ("positive(n)", "r.unwrap_or(-1)"),
+        ("if n > 4 do Some(n) else None end", "r.unwrap_or(-1)"),
+        ("if n > 4 do Ok(half(n)) else Err(n) end", "r.map(fn _ -> 1 end).unwrap_or(-1)"),
+        ("n * 3", "r"),
+    ],
+)
+def test_mutually_recursive_functions_can_use_one_name_for_two_types(value, result, is_nested):
+    cycle = f"""
+fn ping(n :: Int) -> Int do
+  let r = half(n)
+  if r.is_ok() do pong(n) else pong(n + 2) end
+end
+fn pong(n :: Int) -> Int do
+  let r = {value}
+  if n > 6 do ping(n - 5) else {result} end
+end
+"""
+    definitions = HALF + "fn positive(n :: Int) -> Int? = if n > 0 do Some(n) else None end\n"
+    if is_nested:
+        cycle = f"fn play(start :: Int) -> Int do{cycle}ping(start)\nend"
+    check_program(program(definitions + cycle, "play(n)" if is_nested else "ping(n)"))
+
+
+def test_mutually_recursive_functions_allocate_no_success():
+    cycle = """
+fn ping(n :: Int) -> Int!String = if n == 0 do Err("zero") else pong(half(n)?) end
+fn pong(n :: Int) -> Int!String = ping(half(n)?)
+"""
+    text = program(HALF.split("fn quarter")[0] + cycle, "ping(n)")
+    assert "as_result" not in ast.unparse(emitted_module(text))
+    check_program(text)
