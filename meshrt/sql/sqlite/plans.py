@@ -116,11 +116,16 @@ class Plans(dict[str, Plan]):
         self._is_current = self.is_private or connection.in_transaction
         return has_changed
 
+    def uncached(self, sql: str) -> str:
+        """Return `sql` with a new comment, so that it bypasses the statement cache of `sqlite3`.
+
+        SQLite does not recompile an EXPLAIN for a new schema, and would read freed memory.
+        """
+        return f"/* {next(self._serial_numbers)} */ {sql}"
+
     def classify(self, form: Form, parameters: int) -> Effort:
         """Set and return the effort of a form with so many parameters. Raises `sqlite3.Error`."""
-        # Each EXPLAIN has another text, to bypass the statement cache of `sqlite3`. SQLite does not
-        # recompile one for a new schema, and would read freed memory.
-        sql = f"/* {next(self._serial_numbers)} */ {form.text}"
+        sql = self.uncached(form.text)
         try:
             form.effort = effort_of(self._connection, sql, parameters, self._sequences)
         except sqlite3.OperationalError as error:

@@ -62,10 +62,9 @@ def effort_of(connection: sqlite3.Connection, sql: str, parameters: int, sequenc
     """
     rows = connection.execute(f"EXPLAIN {sql}", [None] * parameters).fetchall()
     program = [_Instruction(*row[:6]) for row in rows]
-    for _, opcode, _, _, _, p4 in program:
-        is_costly_call = opcode in _CALLS and str(p4).partition("(")[0] not in _LINEAR_FUNCTIONS
-        if is_costly_call or opcode in _OPAQUE:
-            return Effort.UNBOUNDED
+    functions = {str(each.p4).partition("(")[0] for each in program if each.opcode in _CALLS}
+    if functions - _LINEAR_FUNCTIONS or any(each.opcode in _OPAQUE for each in program):
+        return Effort.UNBOUNDED
     # With a positive P2, `FkCounter` records a violation, and `Transaction` is for writing.
     opcodes = {each.opcode for each in program if each.p2 > 0}
     may_violate_key = "FkIfZero" in opcodes and (
@@ -76,6 +75,9 @@ def effort_of(connection: sqlite3.Connection, sql: str, parameters: int, sequenc
         return Effort.BOUNDED
     if "Transaction" not in opcodes:
         return Effort.INTERRUPTIBLE
+    if functions & {"changes", "last_insert_rowid"}:
+        # A rollback does not restore their results.
+        return Effort.UNBOUNDED
     is_main = all(each.p1 == 0 for each in program if each.opcode == "Transaction")
     has_journal = connection.execute("PRAGMA main.journal_mode").fetchall() != [("off",)]
     return Effort.REVERSIBLE if is_main and has_journal else Effort.UNBOUNDED

@@ -1,5 +1,6 @@
 """A statement runs in the scheduler's thread only if it is short, and waits for nothing."""
 
+import re
 import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import closing
@@ -228,7 +229,7 @@ def test_repeated_statement_is_all_that_sqlite_runs(pair: tuple[Database, ...]) 
         for n in range(3):
             assert database.execute_inline(sql, [to_parameter(n, "Int"), "1"]) == Ok(1)
         run(database, "COMMIT")
-    others = [text for text in traced if "busy_timeout" not in text and "UPDATE" not in text]
+    others = [text for text in traced if not re.search("busy_timeout|cache_spill|UPDATE", text)]
     assert others == ["BEGIN IMMEDIATE", "PRAGMA schema_version", "COMMIT"]
 
 
@@ -363,3 +364,68 @@ def test_slow_query_is_not_tried_again_at_once(
     memory._connection.set_trace_callback(traced.append)
     assert [memory.select_inline(endless, ()) for _ in range(5)] == [None] * 5
     assert traced.count(endless) == 2
+
+
+def test_explain_is_compiled_for_the_current_schema(pair: tuple[Database, ...]) -> None:
+    """SQLite would list the old program, with pointers into the schema that it has freed."""
+    database, other = pair
+    sql = "EXPLAIN QUERY PLAN SELECT * FROM t WHERE n = 1"
+    assert "by_n" in str(database.select(sql, ()))
+    run(other, "DROP INDEX by_n")
+    run(database, INSERT)
+    assert "by_n" not in str(database.select(sql, ()))
+
+
+def test_query_that_another_connection_has_made_slow_is_interrupted(
+    pair: tuple[Database, ...],
+) -> None:
+    database, other = pair
+    sql = "SELECT n FROM parent WHERE id = 1"
+    assert database.select_inline(sql, ()) == (["n"], [(1,)])
+    slow = "WITH s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s LIMIT 2000000) SELECT i, i FROM s"
+    run(other, "DROP TABLE parent", f"CREATE VIEW parent (id, n) AS {slow}")
+    assert database.select_inline(sql, ()) is None
+
+
+def test_long_value_is_read_in_the_thread(memory: Database) -> None:
+    run(memory, "BEGIN", "UPDATE parent SET n = zeroblob(2000000)")
+    sql = "SELECT n FROM parent WHERE id = 1"
+    assert memory.select_inline(sql, ()) is None
+    assert memory.execute_inline("UPDATE parent SET n = n WHERE id = 1", ()) == Ok(1)
+    assert memory.select(sql, ()) == (["n"], [(bytes(2_000_000),)])
+
+
+@pytest.mark.parametrize("function", ["last_insert_rowid", "changes"])
+def test_loop_that_reads_what_an_interrupt_changes_is_not_started(
+    memory: Database, function: str
+) -> None:
+    sql = f"INSERT INTO counted (n) SELECT (SELECT {function}()) FROM t"
+    assert memory.execute_inline(sql, ()) is None
+
+
+def test_large_transaction_continues_in_the_thread(pair: tuple[Database, ...]) -> None:
+    database, _ = pair
+    sql, value = "INSERT INTO counted (n) VALUES (?)", ["a" * 200_000]
+    for _ in range(2):
+        assert database.execute_inline("BEGIN", ()) == Ok(0)
+        assert 50 < sum(database.execute_inline(sql, value) == Ok(1) for _ in range(100)) < 100
+        run(database, "COMMIT")
+
+
+def test_many_writes_to_a_small_file_stay_inline(pair: tuple[Database, ...]) -> None:
+    database, _ = pair
+    run(database, "BEGIN")
+    assert all(database.execute_inline(INSERT, ()) == Ok(1) for _ in range(5_000))
+
+
+@pytest.mark.parametrize("is_disabled", [False, True])
+def test_only_the_thread_writes_pages_early(tmp_path: Path, is_disabled: bool) -> None:
+    with closing(Database(str(tmp_path / "db"))) as database:
+        run(database, *["PRAGMA cache_spill = OFF"] * is_disabled, "CREATE TABLE t (data)")
+        size = (tmp_path / "db").stat().st_size
+        assert database.execute_inline("BEGIN", ()) == Ok(0)
+        run(database, "INSERT INTO t VALUES (zeroblob(4000000))")
+        assert ((tmp_path / "db").stat().st_size == size) is is_disabled
+        size = (tmp_path / "db").stat().st_size
+        database.execute_inline("UPDATE t SET data = data || data WHERE rowid = 1", ())
+        assert (tmp_path / "db").stat().st_size == size
