@@ -1,7 +1,8 @@
 """The interfaces of database connections and pools.
 
 Statements use the placeholders `$1`, `$2` and so on in both dialects. Parameters and results are
-strings, including those of `meshrt.values.sql_strings`.
+strings, including those of `meshrt.values.sql_strings`. Generated code also passes an `int` or a
+`float` as a parameter, which means the same as its `Typed` string.
 
 All methods are generators that a process runs with `yield from`, so only that process
 blocks. They return `Err(message)` on failure instead of raising.

@@ -1,6 +1,7 @@
 """Typed parameters: the conversion of Mesh values to the Strings that the drivers bind.
 
-The compiler inserts a call of `to_parameter` where a library function accepts an SQL value.
+The compiler inserts a call of `to_parameter` where a library function accepts an SQL value. It
+omits the call for an Int or Float that goes straight to a driver.
 """
 
 lazy import json
@@ -30,11 +31,6 @@ def to_parameter(value: Any, type_name: str | dict[str, Any], *inner: Any) -> An
     Generic code passes the dictionary of `SqlValue` in place of the last name.
     """
     match type_name:
-        case "Int" | "Float" if value.__class__ in _NUMBERS:
-            # This is `scalar_parameter`, without its four calls.
-            typed = _new_string(Typed, value if value.__class__ is int else float_text(value))
-            typed.type_name = _TYPE_NAMES[value.__class__]
-            return typed
         case "List":
             return List.adopt([to_parameter(item, *inner) for item in value])
         case "Map":
@@ -56,6 +52,11 @@ def scalar_parameter(value: Any) -> str:
     """Convert any scalar but a DateTime, which has the class of an Int."""
     if isinstance(value, str):
         return value
+    if value.__class__ in _NUMBERS:
+        # This saves the calls of the last line.
+        typed = _new_string(Typed, value if value.__class__ is int else float_text(value))
+        typed.type_name = _TYPE_NAMES[value.__class__]
+        return typed
     if isinstance(value, bytes):
         return Blob(value)
     return Typed(display(value), _TYPE_NAMES.get(value.__class__, "Decimal"))

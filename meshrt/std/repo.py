@@ -11,6 +11,7 @@ from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
 from meshrt.sql.execute import cached_sql, first_row
 from meshrt.sql.fragment import identifier, join, parameter
+from meshrt.sql.parameters import scalar_parameter
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import Typed
@@ -374,6 +375,7 @@ def _parameters(pool: Pool, entries: dict[str, str]) -> list[str]:
 
 
 def _stored_in_postgresql(value: str) -> str:
+    value = scalar_parameter(value)
     if not isinstance(value, Typed) or value.type_name in ("DateTime", "DateTime[]"):
         return value
     # PostgreSQL would round a Float for an integer or numeric column. It parses text exactly.

@@ -20,7 +20,7 @@ from meshrt.process.api import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.instrument import Steps, instrumented
-from meshrt.sql.parameters import type_of
+from meshrt.sql.parameters import scalar_parameter, type_of
 from meshrt.sql.postgres.arrays import IS_ARRAY, encode_array, not_an_array
 from meshrt.sql.postgres.connecting import cancel_request
 from meshrt.sql.postgres.instants import WITH_TIME, align_decimals, separate_uses, times_of_day
@@ -238,6 +238,7 @@ class PostgresSession:
             if "\0" in sql:
                 return Err("send query: SQL contains null byte")
             connection = self._connection
+            parameters = [*map(scalar_parameter, parameters)]
             if parameters and connection.parameter_status(b"TimeZone") not in _UTC:
                 sql, parameters = separate_uses(sql, parameters)
             values: list[bytes | None] = []

@@ -245,15 +245,15 @@ def test_caches_are_bounded(memory: Database) -> None:
 
 @pytest.mark.parametrize("number", [1.5, 0.1 + 0.2, 3.0, -0.0, 2.0**53, 1e18 + 128, 1e-320, 1e300])
 @pytest.mark.parametrize("declared", ["REAL", "NUMERIC", "TEXT", ""])
-def test_float_is_bound_like_a_decimal_with_its_text(number: float, declared: str) -> None:
+def test_float_is_bound_like_a_decimal_with_its_text(number: Any, declared: str) -> None:
     text = to_parameter(number, "Float")
     with closing(Database(":memory:")) as database:
         run(database, f"CREATE TABLE t (x {declared})")
         found = [
             repr(database.select("INSERT INTO t VALUES (?) RETURNING x", [parameter]))
-            for parameter in (text, type(text)(text, "Decimal"))
+            for parameter in (text, type(text)(text, "Decimal"), number)
         ]
-    assert found[0] == found[1]
+    assert found[0] == found[1] == found[2]
 
 
 def test_short_statements_of_a_pool_do_not_reach_its_thread(
