@@ -318,6 +318,7 @@ EXECUTED = {
     "python": {
         "README.md",
         *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
+        "docs/internals/optimizer.md",
         *("docs/guide/09-workflows.md", "docs/reference/command-line.md"),
         *("docs/guide/from-ray-and-akka.md", "docs/reference/python.md"),
         *("docs/guide/from-python.md", "docs/how-to/views.md", "docs/how-to/clients.md"),

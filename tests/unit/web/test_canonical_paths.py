@@ -16,13 +16,18 @@ from meshrt.web.http.request_parser import BadRequest, Head, Request, RequestPar
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router, Routes
 from meshrt.web.http.targets import PLAIN_PATH, canonical_path, has_dot_segment
-from tests.support.inline_process import ME, result_of
+from tests.support.inline_process import ME, in_place, result_of
 from tests.support.project_files import write_files
 
 WORDS = (
     *("7", "me", "admin", "ida@example.org", "a b", "a+b", "grün", "日本", "%40", "100%", "a\nb"),
     *("!$&'()*,;=:", '"<>[]^`{|}', "?#", "~_-", "...", ".a", "a."),
 )
+
+
+@pytest.fixture(autouse=True)
+def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("meshrt.web.http.static_files.in_pool", in_place)
 
 
 def router_of(*patterns: str, method: str = "GET") -> Router:

@@ -11,7 +11,7 @@ import pytest
 
 from meshrt.process.sockets.reactor import Handler
 from meshrt.system.settings import HTTP_DRAIN_MS
-from meshrt.web.client.pool import Pool
+from meshrt.web.client.pool import KEEP_ALIVE
 from meshrt.web.http.connection import IDLE, REQUEST_TIMEOUT, HttpConnection, Server
 from meshrt.web.http.drain import Drain, grace_period
 from meshrt.web.http.request_parser import RequestParser
@@ -148,7 +148,7 @@ def test_grace_period_depends_on_the_signal(monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def test_client_stops_reusing_a_connection_before_a_draining_server_closes_it() -> None:
-    assert Pool(1)._limits.keepalive_expiry < HTTP_DRAIN_MS.default / 1000
+    assert HTTP_DRAIN_MS.default / 1000 > KEEP_ALIVE
 
 
 def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPatch) -> None:
