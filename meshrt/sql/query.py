@@ -72,17 +72,9 @@ class Query(SqlValue):
         return copy
 
     def text(self) -> Text:
-        return self.selecting(join(", ", self.columns) or EVERYTHING)
-
-    def selecting(self, columns: Text) -> Text:
-        """Return the statement with `columns` as its select list."""
-        return (
-            "SELECT ",
-            *columns,
-            *self.body(),
-            *_clause(" ORDER BY ", ", ", self.orders),
-            *self._bounds(),
-        )
+        columns = join(", ", self.columns) or EVERYTHING
+        orders = _clause(" ORDER BY ", ", ", self.orders)
+        return ("SELECT ", *columns, *self.body(), *orders, *self._bounds())
 
     def body(self) -> Text:
         """Return the clauses between the select list and ORDER BY."""
