@@ -1,4 +1,4 @@
-"""Cleanup in a forked child, such as a `multiprocessing` worker: inherited sockets and threads.
+"""Cleanup in a forked child, such as a `multiprocessing` worker: sockets, threads and signals.
 
 A socket stays open while any OS process has a descriptor for it, and close-on-exec does not help a
 child that never calls `exec`. If the parent died, its peers and clients would see no EOF, and its
@@ -6,12 +6,13 @@ successor could not listen on the same port.
 """
 
 import os
+import signal
 import stat
 import threading
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from socket import AF_INET, SOCK_STREAM, socket
-from typing import Final, Protocol
+from typing import Any, Final, Protocol
 from weakref import WeakSet
 
 import trio
@@ -32,6 +33,10 @@ _cleanups: Final[list[Callable[[], None]]] = []
 _cleaned_pid = os.getpid()
 # Each OS process has its own lock, because another thread may hold the parent's during a fork.
 _cleanup_locks: Final[dict[int, threading.RLock]] = {}
+
+# The signal handlers for a child, and the signal mask of each thread that is forking.
+_handlers: Final[dict[signal.Signals, Any]] = {}
+_masks: Final = threading.local()
 
 
 def after_fork(cleanup: Callable[[], None]) -> None:
@@ -66,6 +71,39 @@ def closing_on_fork(descriptor: int) -> Iterator[None]:
         yield
     finally:
         _descriptors.discard(descriptor)
+
+
+@contextmanager
+def restoring_on_fork(handlers: Mapping[signal.Signals, Any]) -> Iterator[None]:
+    """Install these signal handlers in every child that is forked while the block runs.
+
+    The runtime's handlers only notify its loop, which the child does not have. The child would
+    ignore SIGTERM, so `multiprocessing.Pool.terminate` would wait forever.
+    """
+    _handlers.update(handlers)
+    try:
+        yield
+    finally:
+        _handlers.clear()
+
+
+def _block_signals() -> None:
+    # A child would lose a signal that arrives before it has its handlers.
+    if _handlers:
+        _masks.before = signal.pthread_sigmask(signal.SIG_BLOCK, [*_handlers])
+
+
+def _unblock_signals() -> None:
+    if (mask := vars(_masks).pop("before", None)) is not None:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+
+def _restore_signals() -> None:
+    for number, handler in _handlers.items():
+        # A handler that C code has installed is None.
+        signal.signal(number, signal.SIG_DFL if handler is None else handler)
+    _handlers.clear()
+    _unblock_signals()
 
 
 class TrioSockets(trio.abc.SocketFactory):
@@ -114,3 +152,6 @@ after_fork(_close_inherited)
 after_fork(clear_worker_threads)
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=notice_fork)
+    os.register_at_fork(
+        before=_block_signals, after_in_parent=_unblock_signals, after_in_child=_restore_signals
+    )

@@ -487,6 +487,35 @@ def main(me):
             assert ran.stderr.read() == ""
             assert ran.wait(30) == status
 
+    @pytest.mark.parametrize("is_early", [False, True])
+    def test_forked_child_can_be_terminated(self, in_own_process: Start, is_early: bool) -> None:
+        # The hook delivers the signal before the runtime's own hook has run.
+        with in_own_process(
+            f"""
+import os, signal, warnings
+from meshrt.python.calls.thread import CallSite, in_thread
+from meshrt.system.forking import after_fork
+
+def terminate():
+    os.kill(os.getpid(), signal.SIGTERM)
+
+def fork():
+    if not (child := os.fork()):
+        if not {is_early}:
+            terminate()
+        os._exit(0)
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, [])
+    return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]), signal.SIGTERM in mask
+
+def main(me):
+    warnings.simplefilter("ignore")
+    if {is_early}:
+        after_fork(terminate)
+    print((yield from in_thread(me, CallSite(False), fork)), flush=True)
+"""
+        ) as ran:
+            assert ran.communicate(timeout=30) == (f"({-signal.SIGTERM}, False)\n", "")
+
     def test_second_signal_exits_immediately(self, in_own_process: Start) -> None:
         with in_own_process(
             """
