@@ -15,10 +15,10 @@ from trio import RunFinishedError
 from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
-from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
-from meshrt.process.scheduling.thread_pool import Site, start_now, take_worker
+from meshrt.process.scheduling.thread_pool import Site, has_used_its_share, start_now, take_worker
 from meshrt.system.offload import OFFLOAD, make
 
 
@@ -116,6 +116,8 @@ def in_pool(me: Process, function: Callable[..., Any], *arguments: Any) -> Gener
 def _steps(
     me: Process, limit: _Limit, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
+    if QUEUE and has_used_its_share(me):
+        yield me.yield_turn()
     if limit.running < limit.size:
         limit.running += 1
     else:

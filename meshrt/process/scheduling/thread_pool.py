@@ -5,11 +5,12 @@ last, so surplus threads exit.
 
 A round trip through Trio's loop takes several times as long as a short call. The dispatcher
 therefore first blocks on the result, for at most 0.2 ms, and suspends the process only after that.
-Three rules keep these brief waits from delaying other processes:
+Four rules keep these brief waits from delaying other processes:
 
 * The dispatcher does not wait if the previous call of the same site was slow.
 * After a wait in vain, it prefers runnable processes to waiting, for ten times as long.
 * A process yields its turn when the waits add up to half a time slice.
+* Runnable processes share that time, so a crowd of them delays the others no longer than one does.
 
 Mesh code runs only in the dispatcher's thread. A call that needs some sends a request, which the
 waiting process runs.
@@ -36,7 +37,7 @@ from meshrt.system.forking import after_fork
 from meshrt.system.thread_queue import FOREVER, IDLE_TIMEOUT, NOTHING, ThreadQueue, timeout_of
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# The durations of the three rules, in seconds.
+# The durations of the rules, in seconds.
 _BRIEF: Final = 0.0002
 _REST: Final = 10 * _BRIEF
 _TURN: Final = TICK / 2
@@ -219,16 +220,19 @@ class _Waits:
     Attributes:
         seconds: Their duration since a process last yielded its turn for them.
         rested_at: The time until which runnable processes have priority over a wait.
+        caller: The number of the last process that `has_used_its_share` was asked about.
+        caller_seconds: Their duration in the turn of that process.
     """
 
-    __slots__ = ("rested_at", "seconds")
+    __slots__ = ("caller", "caller_seconds", "rested_at", "seconds")
 
     def __init__(self) -> None:
         self.clear()
 
     def clear(self) -> None:
         """Forget the waits of the previous run."""
-        self.seconds = self.rested_at = 0.0
+        self.seconds = self.rested_at = self.caller_seconds = 0.0
+        self.caller = 0
 
     def is_worthwhile(self, site: Site, now: float) -> bool:
         """Return whether the dispatcher should wait for a call of `site`."""
@@ -236,6 +240,19 @@ class _Waits:
 
 
 _waits: Final = per_run(_Waits())
+
+
+def has_used_its_share(me: Process) -> bool:
+    """Return whether `me` must yield its turn before its next call.
+
+    It must do so before it takes a worker, or each runnable process would occupy a thread.
+    """
+    waits = _waits
+    is_same = waits.caller == me.number
+    if is_same and waits.caller_seconds * (len(QUEUE) + 1) <= _TURN:
+        return False
+    waits.caller, waits.caller_seconds = me.number, 0.0
+    return is_same
 
 
 class Worker:
@@ -299,6 +316,7 @@ class Worker:
                     message = call.messages.take(_BRIEF_TIMEOUT)
                     now = perf_counter()
                     waits.seconds += now - began
+                    waits.caller_seconds += now - began
                     if message is NOTHING:
                         site.is_slow = True
                         waits.rested_at = now + _REST

@@ -19,7 +19,7 @@ from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
 from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
-from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.process.scheduling.thread_pool import (
@@ -27,6 +27,7 @@ from meshrt.process.scheduling.thread_pool import (
     Failure,
     Site,
     Worker,
+    has_used_its_share,
     start_soon,
     take_worker,
 )
@@ -155,6 +156,8 @@ def in_thread(me: Process, site: CallSite, function: Callable[[], Any]) -> Gener
             function = partial(_call_for, caller, function)
     if _IS_TRACING:
         function = for_thread(me, function)
+    if QUEUE and has_used_its_share(me):
+        yield me.yield_turn()
     worker, is_pinned = worker_of(me, pins=site.pins)
     try:
         return (yield from worker.run(me, site, function))

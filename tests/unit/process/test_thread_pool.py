@@ -270,3 +270,44 @@ def main(me):
 """
     response = static_files.FileResponse(str(path))
     assert program(source, response=response, blocked=blocked, files=files).log == [False, True]
+
+
+@pytest.mark.usefixtures("patient")
+def test_processes_that_loop_over_short_calls_share_one_turn(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # Each wait takes one unit of this clock.
+    clock = threading.local()
+    clock.now = 0
+
+    def perf_counter() -> int:
+        clock.now = now = getattr(clock, "now", 0) + 1
+        return now
+
+    monkeypatch.setattr(thread_pool, "perf_counter", perf_counter)
+    monkeypatch.setattr(thread_pool, "_TURN", 100)
+    monkeypatch.setattr("meshrt.process.scheduling.preemption.arm", lambda: None)
+    source = """
+site = CallSite(False)
+
+def loop(me, boss, call):
+    boss.send(None)
+    yield from receive(me)
+    for _ in range(30):
+        yield from call(me)
+        log.append("call")
+    boss.send(None)
+
+def main(me):
+    calls = [lambda me: in_pool(me, int), lambda me: in_thread(me, site, int)] * 10
+    children = [spawn(loop, me, call) for call in calls]
+    for child in children:
+        yield from receive(me)
+    for child in children:
+        child.send(None)
+    yield me.yield_turn()
+    log.append("turn")
+    for child in children:
+        yield from receive(me)
+"""
+    assert program(IMPORTS + source).log.index("turn") <= 120
