@@ -173,7 +173,7 @@ def _examine_crash(failure: BaseException) -> None:
         return
     # The exit callback of a service only informs its callers.
     has_no_caller = isinstance(process.role, Server) and not process.role.pending
-    if process.count_observers() > int(has_no_caller):
+    if process.count_observers() - process.count_cleanups() > int(has_no_caller):
         return
     message = message_of(failure)
     file, line = position_of(failure)

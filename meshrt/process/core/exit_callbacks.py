@@ -1,14 +1,21 @@
-"""Exit callbacks of a process that has many, for example one for each of its subscriptions.
+"""Exit callbacks of a process.
 
-Most processes have one or two callbacks, for which a list is smaller and faster.
+Most processes have one or two callbacks, for which a list is smaller and faster. Others have many,
+for example one for each of their subscriptions.
 """
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from typing import Final
 
 FEW_CALLBACKS: Final = 16
 """The most callbacks that a cancellation searches in a list."""
+
+
+def cleanup[F: Callable[..., object]](callback: F) -> F:
+    """Mark an exit callback that only releases resources, and reports the exit to no process."""
+    vars(callback)["is_cleanup"] = True
+    return callback
 
 
 class ManyCallbacks[T: Hashable]:

@@ -3,7 +3,7 @@
 Some results are tied to their thread, such as `sqlite3` connections and thread-local state. After
 the first call that may return such a result, the process is pinned to that thread until it exits.
 All other calls use the idle thread that was busy last. Surplus threads therefore exit, which closes
-their database connections.
+their database connections. Context variables follow their process from thread to thread.
 
 The threads are those of `meshrt.process.scheduling.thread_pool`. When Python code calls a Mesh
 callback from such a thread, the waiting process runs the callback.
@@ -12,10 +12,12 @@ callback from such a thread, the waiting process runs the callback.
 import sys
 import threading
 from collections.abc import Callable, Generator, Iterator
+from contextvars import Context
 from functools import partial
 from typing import Any, Final
 
 from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
+from meshrt.process.core.exit_callbacks import cleanup
 from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
@@ -51,6 +53,9 @@ _SWITCH_INTERVAL: Final = 0.0005
 _EXHAUSTED = sentinel("_EXHAUSTED")
 
 _pinned: Final[dict[Process, Worker]] = per_run({})
+
+# The context variables that the calls of each process have set, if there are any.
+_variables: Final[dict[Process, Context]] = per_run({})
 
 
 class CallSite(Site):
@@ -122,8 +127,23 @@ def _leave(worker: Worker) -> None:
     worker.leave()
 
 
+@cleanup
 def _unpin(process: Process) -> None:
     _leave(_pinned.pop(process))
+
+
+@cleanup
+def _forget_variables(process: Process) -> None:
+    del _variables[process]
+
+
+def _keep_variables(process: Process, context: Context) -> None:
+    """Pass the variables of a call to the next call of its process. A step keeps its own."""
+    if step_of(process) is None:
+        is_first = process not in _variables
+        _variables[process] = context
+        if is_first:
+            process.at_exit(_forget_variables)
 
 
 def worker_of(process: Process, *, pins: bool) -> tuple[Worker, bool]:
@@ -131,10 +151,12 @@ def worker_of(process: Process, *, pins: bool) -> tuple[Worker, bool]:
     if _pinned and (worker := _pinned.get(process)) is not None:
         return worker, True
     worker = take_worker(start_soon)
+    # Variables must not pass to the next user of the thread. The context is a copy, because the
+    # thread of another call may still be in the original.
     if RUNNING_STEPS and (step := step_of(process)) is not None:
-        # The variables of a step must not pass to the next user of the thread. Two jobs of an
-        # attempt could not enter the same context at once.
         worker.context = step.workers.variables = step.workers.variables.copy()
+    else:
+        worker.context = _variables[process].copy() if process in _variables else Context()
     if pins:
         _pinned[process] = worker
         process.at_exit(_unpin)
@@ -163,6 +185,8 @@ def in_thread(me: Process, site: CallSite, function: Callable[[], Any]) -> Gener
         return (yield from worker.run(me, site, function))
     finally:
         if not is_pinned:
+            if worker.context:
+                _keep_variables(me, worker.context)
             _leave(worker)
 
 

@@ -58,6 +58,8 @@ def run_with_manager(
     except ExitSignal as signal:
         # An exiting process cannot wait, so queue `__exit__` after the thread's current call.
         reason = signal
+        # No other process may take the thread, which needs this process's context variables.
+        worker.abandoned = True
         worker.calls.put(lambda: capture(leave, reason))
         worker.calls.put(begin_thread_work(me))
         raise

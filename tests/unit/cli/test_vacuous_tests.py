@@ -68,6 +68,13 @@ end
 test("crashed unnoticed: in a cast") do
   Till.wreck(Till.start())
 end
+@python("object()") fn pin() -> Python
+@python("decimal.getcontext().prec") fn set_variable() -> Int
+test("crashed unnoticed: after Python calls") do
+  let me = self()
+  spawn(fn -> (set_variable(), pin(), send(me, :done), panic("after Python calls")) end)
+  assert_receive :done, 60000
+end
 test("assert failed: 1 > 4") do
   let me = self()
   spawn(fn -> (assert(1 > 4), send(me, :done)) end)

@@ -2,6 +2,7 @@
 
 import threading
 from collections.abc import Callable
+from contextvars import ContextVar
 from pathlib import Path
 from typing import Any
 
@@ -311,3 +312,67 @@ def main(me):
         yield from receive(me)
 """
     assert program(IMPORTS + source).log.index("turn") <= 120
+
+
+def test_context_variables_belong_to_their_process(program: Program) -> None:
+    source = """
+from meshrt.python.calls.thread import _variables
+
+def call(me, function, pins=False):
+    return in_thread(me, CallSite(pins), function)
+
+def child(me, boss, name, pins):
+    log.append((yield from call(me, user.get)))
+    yield from call(me, lambda: user.set(name))
+    log.append((yield from call(me, user.get, pins)))
+    boss.send(None)
+
+def main(me):
+    yield from call(me, lambda: user.set("main"))
+    for name, pins in ("ada", False), ("bob", True), ("cy", False):
+        process = spawn(child, me, name, pins)
+        yield from receive(me)
+        while process.alive:
+            yield me.yield_turn()
+    log.append((yield from call(me, user.get)))
+    log.append([*_variables] == [me])
+"""
+    ran = program(IMPORTS + source, user=ContextVar("user", default=""))
+    assert ran.log == ["", "ada", "", "bob", "", "cy", "main", True]
+
+
+def test_thread_is_not_reused_while_it_leaves_the_manager_of_a_killed_process(
+    program: Program,
+) -> None:
+    source = """
+from contextlib import contextmanager
+from meshrt.process.api import Suspending
+from meshrt.python.calls.threaded_context_managers import run_with_manager
+
+@contextmanager
+def manager():
+    try:
+        yield
+    finally:
+        blocked()
+
+def body(me, _value):
+    log.append("entered")
+    yield from receive(me)
+
+def main(me):
+    child = spawn(run_with_manager, manager, id, Suspending(body))
+    while not log:
+        yield from me.sleep(1)
+    child.exit(me, KILLED, linked=False)
+    while child.alive:
+        yield from me.sleep(1)
+    yield from in_thread(me, CallSite(False), lambda: log.append(blocked.has_returned))
+    blocked.released.set()
+"""
+    blocked = BlockedCall()
+    # This only ends the test if the call waits behind `__exit__`.
+    (timer := threading.Timer(10, blocked.released.set)).start()
+    ran = program(IMPORTS + source, blocked=blocked)
+    timer.cancel()
+    assert ran.log == ["entered", False]
