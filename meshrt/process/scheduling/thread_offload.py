@@ -5,8 +5,8 @@ during the call does not wait for the thread, but is not quiescent until the thr
 """
 
 from collections import OrderedDict, defaultdict
-from collections.abc import Callable, Generator
-from contextlib import suppress
+from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any, ClassVar, Final
 
@@ -14,6 +14,8 @@ from trio import RunFinishedError
 
 from meshrt.process.core.held_effects import HELD, release
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import when_quiescent
+from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.suspending import Suspending
@@ -111,6 +113,32 @@ def in_pool(me: Process, function: Callable[..., Any], *arguments: Any) -> Gener
     """Like `wait`, for suspending code. The process `me` must delegate to this generator."""
     steps: Generator[Any, Any, Any] = _parked.generator(me, _IO_CALLS, function, arguments)
     return steps
+
+
+def compute_in_pool(
+    me: Process, function: Callable[..., Any], *arguments: Any
+) -> Generator[Any, Any, Any]:
+    """Like `in_pool`, for a CPU-bound call."""
+    steps: Generator[Any, Any, Any] = _parked.generator(me, _CPU_CALLS, function, arguments)
+    return steps
+
+
+@contextmanager
+def thread_resources(me: Process) -> Iterator[ExitStack]:
+    """Provide a stack for the files that the calls of `me` open and use, and close it afterwards.
+
+    After an exit signal, a thread may still use them. The stack then closes when `me` is quiescent.
+    """
+    opened = ExitStack()
+    try:
+        yield opened
+    except ExitSignal:
+        when_quiescent(me, lambda _process: opened.close())
+        raise
+    except BaseException:
+        opened.close()
+        raise
+    opened.close()
 
 
 def _steps(

@@ -2,8 +2,9 @@
 
 import re
 from collections.abc import Generator
+from contextlib import ExitStack
 from io import BytesIO
-from typing import Any, Final
+from typing import Any, BinaryIO, Final
 
 from multipart import (  # type: ignore[import-untyped]
     MultipartError,
@@ -12,8 +13,8 @@ from multipart import (  # type: ignore[import-untyped]
     PushMultipartParser,
     parse_options_header,
 )
-from trio import to_thread
 
+from meshrt.process.scheduling.thread_offload import in_pool, thread_resources
 from meshrt.values import NONE, Map, Panic, Some, Variant
 from meshrt.values.byte_order_mark import without_mark
 from meshrt.values.structs.form_part import FormPart
@@ -54,8 +55,9 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
         else:
             raise BadRequest("the request body is not a form", 415)
         if hasattr(request, "file"):
-            with (yield from me.trio(to_thread.run_sync, open, request.file, "rb")) as file:
-                while data := (yield from me.trio(to_thread.run_sync, file.read, _READ)):
+            with thread_resources(me) as opened:
+                file = yield from in_pool(me, _open, request.file, opened)
+                while data := (yield from in_pool(me, file.read, _READ)):
                     yield from _feed(me, parser, data)
         else:
             yield from _feed(me, parser, request.body)
@@ -77,6 +79,10 @@ def text_fields(form_parts: list[FormPart]) -> Map:
     return Map.from_pairs(
         (part.name, without_mark(valid_text(part.body, "a form field"))) for part in fields
     )
+
+
+def _open(path: str, opened: ExitStack) -> BinaryIO:
+    return opened.enter_context(open(path, "rb"))
 
 
 def _feed(me: Process, parser: _UrlEncoded | _Multipart, data: bytes) -> Generator[Any, Any]:

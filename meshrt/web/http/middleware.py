@@ -6,9 +6,8 @@ from copy import copy
 from time import monotonic
 from typing import Any, Final
 
-from trio import to_thread
-
 from meshrt.process.core.suspending import call
+from meshrt.process.scheduling.thread_offload import compute_in_pool
 from meshrt.system import log
 from meshrt.values.json.encode import json_string
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -50,7 +49,7 @@ def compress(
     if len(data) < _MAX_INLINE_SIZE:
         packed = gzip.compress(data, 5)
     else:
-        packed = yield from me.trio(to_thread.run_sync, gzip.compress, data, 5)
+        packed = yield from compute_in_pool(me, gzip.compress, data, 5)
     compressed = copy(response)
     compressed.fields = (*response.all_fields, GZIP, VARY)
     compressed.body = packed

@@ -16,9 +16,7 @@ from typing import Any, BinaryIO, Final
 from urllib.parse import quote, unquote_to_bytes
 
 from meshrt.library.functions import parks
-from meshrt.process.core.quiescence import when_quiescent
-from meshrt.process.core.reason import ExitSignal
-from meshrt.process.scheduling.thread_offload import in_pool
+from meshrt.process.scheduling.thread_offload import in_pool, thread_resources
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.platforms import require_posix
@@ -135,18 +133,8 @@ class FileResponse(Deferred):
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
         """Send the requested part of the file, or an error if the file cannot be opened."""
-        opened = ExitStack()
-        try:
-            is_closed = yield from self._respond(me, connection, request, opened)
-        except ExitSignal:
-            # A thread may still open or read the file, so its descriptor must not be reused yet.
-            when_quiescent(me, lambda _process: opened.close())
-            raise
-        except BaseException:
-            opened.close()
-            raise
-        opened.close()
-        return is_closed
+        with thread_resources(me) as opened:
+            return (yield from self._respond(me, connection, request, opened))
 
     def _respond(
         self, me: Process, connection: HttpConnection, request: Request, opened: ExitStack

@@ -3,12 +3,12 @@
 import os
 import tempfile
 from collections.abc import Callable, Generator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from typing import Any, BinaryIO
 
-from trio import to_thread
-
+from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.suspending import call
+from meshrt.process.scheduling.thread_offload import in_pool, thread_resources
 from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response_writer import plain
@@ -26,35 +26,39 @@ class Upload:
     @preemptible_in_callback
     def handle_request(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Write the body to a temporary file, call the handler, and remove the file."""
-        try:
-            descriptor, path = yield from me.trio(to_thread.run_sync, _create)
-        except OSError as error:
-            if is_exhausted(error):
-                return plain(503)
-            raise
-        try:
-            with os.fdopen(descriptor, "wb") as file:
-                connection = request.origin
-                while data := (yield from connection.piece(me)):
-                    yield from me.trio(to_thread.run_sync, _write, file, data)
-            request.file = path
-            response: Response = yield from call(me, self._handler, request)
-        except Exception:
-            yield from me.trio(to_thread.run_sync, _remove, path)
-            raise
-        except BaseException:
-            # A process that is exiting cannot wait for a thread.
-            _remove(path)
-            raise
-        yield from me.trio(to_thread.run_sync, _remove, path)
+        with thread_resources(me) as opened:
+            try:
+                file, path = yield from in_pool(me, _create, opened)
+            except OSError as error:
+                if is_exhausted(error):
+                    return plain(503)
+                raise
+            try:
+                try:
+                    while data := (yield from request.origin.piece(me)):
+                        yield from in_pool(me, _write, file, data)
+                    file.close()
+                    request.file = path
+                    response: Response = yield from call(me, self._handler, request)
+                except Exception:
+                    yield from in_pool(me, opened.close)
+                    raise
+                yield from in_pool(me, opened.close)
+            except ExitSignal:
+                # The program may exit before a thread has returned.
+                _remove(path)
+                raise
         return response
 
 
-def _create() -> tuple[int, str]:
+def _create(opened: ExitStack) -> tuple[BinaryIO, str]:
+    """Return a new temporary file and its path. `opened` closes and removes it."""
     try:
-        return tempfile.mkstemp(".upload")
+        descriptor, path = tempfile.mkstemp(".upload")
     except FileNotFoundError as error:
         raise real_cause(error) from None
+    opened.callback(_remove, path)
+    return opened.enter_context(os.fdopen(descriptor, "wb")), path
 
 
 def _write(file: BinaryIO, data: bytes) -> None:

@@ -10,7 +10,7 @@ import pytest
 
 from meshrt.process.scheduling import thread_offload, thread_pool
 from meshrt.system.thread_queue import FOREVER, NOTHING, ThreadQueue, timeout_of
-from meshrt.web.http import static_files
+from meshrt.web.http import static_files, uploads
 from tests.support.blocked_call import BlockedCall
 
 Program = Callable[..., Any]
@@ -376,3 +376,43 @@ def main(me):
     ran = program(IMPORTS + source, blocked=blocked)
     timer.cancel()
     assert ran.log == ["entered", False]
+
+
+@pytest.mark.parametrize("function", ["_create", "_write", "_remove"])
+def test_killed_upload_leaves_no_file(
+    program: Program, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, function: str
+) -> None:
+    blocked, original = BlockedCall(), getattr(uploads, function)
+
+    def delayed(*arguments: object) -> object:
+        if not blocked.begun.is_set():
+            blocked()
+        return original(*arguments)
+
+    monkeypatch.setattr(uploads, function, delayed)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    source = """
+from types import SimpleNamespace
+from meshrt.process.core.quiescence import await_quiescence
+
+pieces = [b"", b"tea"]
+
+def piece(me):
+    yield from ()
+    return pieces.pop()
+
+def main(me):
+    child = spawn(upload.handle_request, SimpleNamespace(origin=SimpleNamespace(piece=piece)))
+    yield from blocked.await_start(me)
+    child.exit(me, KILLED, linked=False)
+    while child.alive:
+        yield from me.sleep(1)
+    log.append(files())
+    blocked.released.set()
+    yield from await_quiescence(me, child)
+    log.append(files())
+"""
+    ran = program(
+        source, upload=uploads.Upload(id), blocked=blocked, files=lambda: [*tmp_path.iterdir()]
+    )
+    assert ran.log == [[], []]

@@ -59,6 +59,7 @@ def test_static_file_gets_status_503_that_is_not_cached(
 
 def test_temporary_files_report_exhaustion(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tempfile, "tempdir", None)
+    monkeypatch.setattr("meshrt.web.http.uploads.in_pool", in_place)
     with no_free_descriptors():
         assert file.temporary_directory() == Err(OS_ERROR)
         assert result_of(Upload(Mock()).handle_request(ME, Mock())).status == 503
