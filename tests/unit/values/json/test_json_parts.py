@@ -64,6 +64,17 @@ def test_pretty_output_matches_python_json_module(tree: Any) -> None:
     assert text == json.dumps(tree, indent=2, ensure_ascii=False, sort_keys=True)
 
 
+@pytest.mark.parametrize("chunk_size", range(12))
+def test_pretty_output_is_the_same_for_every_chunk_size(
+    chunk_size: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.values.json.pretty.CHUNK_SIZE", chunk_size)
+    tree = {'a\\"': ["\\", '\\\\"', "{ [], :}", "\0\1\2", "", [], {}, [[{}], -1.5]], "\\": None}
+    spaced = json.dumps(tree, indent="\t").replace("{}", "{ \r\n}")
+    for text in (json.dumps(tree, separators=(",", ":")), spaced):
+        assert pretty_print(text) == json.dumps(tree, indent=2)
+
+
 @pytest.mark.parametrize(
     "path",
     ["/1", "/-1", "/00", "/-", "/+0", "/٠", "/ 0", "/0/0", "/", f"/{'9' * 5000}"],
