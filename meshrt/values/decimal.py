@@ -5,6 +5,7 @@ a private, exact context. Importing `decimal` takes 10 ms, and is deferred until
 created.
 """
 
+from _operator import attrgetter
 lazy import decimal
 
 from meshrt.values.collections.chunked import strip_text
@@ -28,7 +29,10 @@ class _Exact:
     `units` has the numbers 1, 0.1, 0.01 and so on, for the usual numbers of decimal places.
     """
 
-    __slots__ = ("add", "context", "multiply", "number", "quantize", "subtract", "units")
+    __slots__ = (
+        *("add", "context", "divide_int", "multiply"),
+        *("number", "quantize", "subtract", "units"),
+    )
 
     def __init__(self) -> None:
         self.number = decimal.Decimal
@@ -45,6 +49,7 @@ class _Exact:
         # Looking a method up in a context takes as long as calling it.
         self.add, self.subtract = self.context.add, self.context.subtract
         self.multiply, self.quantize = self.context.multiply, self.context.quantize
+        self.divide_int = self.context.divide_int
         self.units = [self.number((0, (1,), -places)) for places in range(_USUAL_PLACES)]
 
 
@@ -128,14 +133,15 @@ class Decimal:
         """
         if not other.number:
             raise ZeroDivisionError
-        context = _load_exact().context
-        places = _clamp_places(places, self.number.adjusted() - other.number.adjusted())
-        scaled = context.scaleb(self.number, places)
-        quotient, rest = context.divmod(scaled, other.number)
-        if context.add(rest, rest).copy_abs() >= other.number.copy_abs():
-            away = -1 if self.number.is_signed() != other.number.is_signed() else 1
-            quotient = context.add(quotient, away)
-        return _without_exponent(context.scaleb(quotient, -places), places)
+        exact = _exact or _load_exact()
+        # The quotient is truncated after one more place, which alone decides the rounding.
+        if 0 <= places < _USUAL_PLACES - 1:
+            unit = exact.units[places + 1]
+        else:
+            places = _clamp_places(places, self.number.adjusted() - other.number.adjusted())
+            unit = exact.number((0, (1,), -places - 1))
+        units = exact.divide_int(self.number, exact.multiply(other.number, unit))
+        return Decimal(exact.multiply(units, unit)).round_to(places)
 
     def round_to(self, places: int) -> Decimal:
         """Round to `places` decimal places, half away from zero.
@@ -150,6 +156,8 @@ class Decimal:
         return _without_exponent(exact.quantize(self.number, unit), places)
 
     # ------------------------------------------------------------------ comparison
+
+    mesh_sort_key = attrgetter("number")
 
     def __eq__(self, other: object) -> bool:
         return other.__class__ is Decimal and self.number == other.number

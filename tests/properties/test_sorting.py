@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 from meshrt.std import list as lists
 from meshrt.std import list_search as search
 from meshrt.values import GREATER, LESS, NONE, Err, List, Ok, Panic, Some, Struct, compare, order
+from meshrt.values.collections.sort_keys import keys_for
+from meshrt.values.decimal import decimal_of
 
 
 class Person(Struct):
@@ -43,6 +45,7 @@ numbers = st.integers(-2, 2)
 texts = st.sampled_from(["", "a", "b", "ab"])
 floats = st.sampled_from([0.0, -0.0, 1.5, float("inf"), float("-inf")])
 floats_or_nan = floats | st.just(NAN)
+decimals = st.sampled_from(["-0.0", "0", "1.5", "1.50", "-2", "10"]).map(decimal_of)
 options = numbers.map(Some) | st.just(NONE)
 kinds: list[st.SearchStrategy[Any]] = [
     numbers,
@@ -62,6 +65,11 @@ kinds: list[st.SearchStrategy[Any]] = [
     floats_or_nan.map(Some) | st.just(NONE),
     st.builds(Person, floats_or_nan, texts),
     st.lists(floats_or_nan, max_size=3).map(List.from_iterable),
+    decimals,
+    st.tuples(numbers, decimals),
+    decimals.map(Some) | st.just(NONE),
+    st.builds(Person, decimals, options),
+    st.lists(decimals, max_size=3).map(List.from_iterable),
     numbers.map(Reversed),
     st.tuples(numbers.map(Reversed), numbers),
     *(
@@ -70,6 +78,12 @@ kinds: list[st.SearchStrategy[Any]] = [
     ),
 ]
 values_of_one_type = st.one_of([st.lists(kind, max_size=15) for kind in kinds])
+
+
+def test_decimals_are_sorted_by_native_keys() -> None:
+    one = decimal_of(1)
+    assert keys_for([one]) == [one.number]
+    assert keys_for([(2, Some(one))]) == [(2, [Some.mesh_tag, one.number])]
 
 
 def model_key(value: Any, nan_rank: int = 1) -> Any:

@@ -2,15 +2,17 @@
 
 Comparing two structs with `order` takes a microsecond, and a sort needs many comparisons. Where
 possible, each value is therefore converted to a key once. A struct or tuple becomes the sequence of
-its fields, and a variant becomes its tag followed by its payload.
+its fields, and a variant becomes its tag followed by its payload. A built-in class such as
+`Decimal` provides its key with the function `mesh_sort_key`.
 """
 
 from _operator import attrgetter, itemgetter
 from math import isnan
+lazy from collections.abc import Callable
 lazy from typing import Any, Final
 
 from meshrt.values.adt import Struct, Variant
-from meshrt.values.collections.chunked import CHUNK_SIZE
+from meshrt.values.collections.chunked import list_in_chunks
 from meshrt.values.collections.list import List
 from meshrt.values.native import is_plain
 
@@ -69,18 +71,25 @@ def _keys(values: list[Any], depth: int) -> list[Any]:
     cls = first.__class__
     if cls in _LEAVES or (cls is float and not isnan(sum(values))):
         return values
-    if len(values) <= 2 * CHUNK_SIZE and depth:
+    if key_of := getattr(cls, "mesh_sort_key", None):
+        return _column(values, key_of)
+    if depth:
         if cls is tuple:
             return _rows(values, [*map(itemgetter, range(len(first)))], depth)
         if issubclass(cls, Struct) and cls.mesh_order is None and cls.__match_args__:
             return _rows(values, [*map(attrgetter, cls.__match_args__)], depth)
-        if issubclass(cls, Variant) and cls.mesh_order is None and not any(map(_ARITY, values)):
-            return [*map(_TAG, values)]
+        if issubclass(cls, Variant) and cls.mesh_order is None and not any(_column(values, _ARITY)):
+            return _column(values, _TAG)
     return [_key(value, depth) for value in values]
 
 
 def _rows(values: list[Any], parts: list[Any], depth: int) -> list[Any]:
-    return list(zip(*[_keys([*map(part, values)], depth - 1) for part in parts], strict=True))
+    columns = [_keys(_column(values, part), depth - 1) for part in parts]
+    return list_in_chunks(zip(*columns, strict=True), len(values))
+
+
+def _column(values: list[Any], part: Callable[[Any], Any]) -> list[Any]:
+    return list_in_chunks(map(part, values), len(values))
 
 
 def _key(value: Any, depth: int) -> Any:
@@ -102,6 +111,8 @@ def _key(value: Any, depth: int) -> Any:
         parts = cls.mesh_parts(value)
     elif issubclass(cls, Variant) and cls.mesh_order is None:
         parts = (cls.mesh_tag, *cls.mesh_parts(value))
+    elif key_of := getattr(cls, "mesh_sort_key", None):
+        return key_of(value)
     else:
         raise _NoKey
     if not depth:
