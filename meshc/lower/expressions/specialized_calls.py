@@ -2,13 +2,15 @@
 
 import ast
 
+from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
+from meshc.lower.expressions.table_ends import table_end, table_listing
 from meshc.lower.pyast.facts import Method, Operation
 from meshc.lower.pyast.native_types import is_plain_key, is_plain_type
 from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, only_item
 from meshc.lower.stdlib_inliner import as_eager_iterable, python_list
-from meshc.types.terms.term import TCon, Type
+from meshc.types.terms.term import TCon, TTuple, Type
 
 # The first surrogate code point. All lower code points are valid characters.
 _SURROGATES = 0xD800
@@ -62,6 +64,17 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             from_codes = f.module.names.imports["meshrt.std.string", "from_codes"]
             other = py.call(from_codes, [f.adopt_list(py.list_([code]))])
             return py.choose(is_scalar, py.call("chr", [code]), other)
+        case "Tuple.first" | "Tuple.second", [value] if isinstance(f.type_of(value), TTuple):
+            # Ownership analysis follows a component, but not a plain subscript.
+            return py.component(value, 0 if name == "Tuple.first" else 1)
+        case "Decimal.from", [ast.Constant(int(number)) as literal]:
+            created = py.call(f.runtime("meshrt.values.decimal", "decimal_of"), [literal])
+            return module_constant(f, f"Decimal {number}", "decimal", created)
+        case "List.length" | "List.is_empty", [items] if listing := table_listing(items):
+            size = py.call("len", [listing.value])
+            return size if name == "List.length" else py.compare(size, "==", py.constant(0))
+        case "List.take", [items, count] if part := table_end(f, items, count):
+            return part
         case "List.take", [items, count] if original := _reversed_list(items):
             return py.call(f.runtime("meshrt.std.list", "take_reversed"), [original, count])
         case "List.head" | "List.last", [items] if _is_split(as_python(items)):

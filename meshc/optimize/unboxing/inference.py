@@ -608,7 +608,8 @@ class _Inference:
             case "get", [key, default]:
                 escape(key)
                 return unify(part(receiver, AT), default)
-            case (("keys" | "values" | "pairs"), []):
+            case (("keys" | "values" | "pairs"), _):
+                escape(*args)
                 add_flags(receiver, ITERATED)
                 value = part(receiver, AT)
                 pair = shape_with_parts({0: UNKNOWN, 1: value})

@@ -304,7 +304,7 @@ class _Rewriter:
     def is_copy(self, node: ast.expr) -> int:
         """Return the kind of the unboxed collection that `node` copies to a Python list, or 0."""
         match node:
-            case ast.Call(Operation(_, name)) if name in _COPIES and node in self.sites:
+            case ast.Call(Operation(_, name), []) if name in _COPIES and node in self.sites:
                 return bare_kind(self.sites[node].operands[0])
         return 0
 
@@ -470,12 +470,18 @@ class _Rewriter:
         py = self.py
         at = py.constant(0 if which == "head" else -1)
         nothing = py.name(self.f.runtime("meshrt.values", "EMPTY_LIST"))
-        match unboxed:
-            case ast.Call(ast.Name("list"), [keys]) if (
-                which == "head" and self.is_copy(as_python(items)) and is_stable(keys)
+        source: ast.expr | None = None
+        match unboxed, as_python(items):
+            case ast.Call(ast.Name("list"), [copied]), copy if which == "head" and self.is_copy(
+                copy
             ):
-                first = py.call("next", [py.call("iter", [keys])])
-                return py.choose(keys, first, replace(node, args=[nothing]))
+                source = copied
+            # This is a call of `end_items` on a dict.
+            case ast.Call(ast.Name(), [keys, ast.Constant(1)]), ast.Call(Operation(_, "keys")):
+                source = keys
+        if source is not None and is_stable(source):
+            first = py.call("next", [py.call("iter", [source])])
+            return py.choose(source, first, replace(node, args=[nothing]))
         if size_of(shape):
             return py.subscript(unboxed, at)
         if not (self.allows_walrus or is_stable(unboxed)):
@@ -606,7 +612,10 @@ class _Rewriter:
         if name == "get":
             return py.method(unboxed, name, values)
         if name in ("keys", "pairs", "values"):
-            return py.call("list", [self.contents(name, unboxed)])
+            view = self.contents(name, unboxed)
+            if values:
+                return self.call_helper("end_items", [view, *values])
+            return py.call("list", [view])
         if name == "with_values":
             new_dict = py.call("dict", [py.call("zip", [unboxed, *values])])
         else:

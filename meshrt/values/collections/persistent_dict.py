@@ -31,6 +31,7 @@ lazy from typing import Any, Self
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.dict_versions import WRITER_REFERENCES, DictVersion
+from meshrt.values.collections.unboxed import end_items
 from meshrt.values.collections.undo_log import ABSENT, UndoLog
 from meshrt.values.native import are_plain
 from meshrt.values.preemption_marks import (
@@ -344,9 +345,13 @@ class PersistentDict(DictVersion):
     def __len__(self) -> int:
         return len(self.entries or self.own_entries())
 
-    def keys(self) -> list[Any]:
-        """Return the keys in order, as a new Python list."""
-        keys = list(self.ordered_entries())
+    def keys(self, count: int | None = None, backwards: bool = False) -> list[Any]:
+        """Return the keys in order, as a new Python list.
+
+        With `count`, return at most that many, from the last one if `backwards` is true.
+        """
+        entries = self.ordered_entries()
+        keys = list(entries) if count is None else end_items(entries, count, backwards)
         return keys if self._undo_log is None else self._unwrap_tokens(keys)
 
     def _unwrap_tokens(self, keys: list[Any]) -> list[Any]:
@@ -355,15 +360,17 @@ class PersistentDict(DictVersion):
             return keys
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
-    def values(self) -> list[Any]:
-        """Return the values in order, as a new Python list."""
-        return list(self.ordered_entries().values())
+    def values(self, count: int | None = None, backwards: bool = False) -> list[Any]:
+        """Return the values that belong to `keys(count, backwards)`, as a new Python list."""
+        values = self.ordered_entries().values()
+        return list(values) if count is None else end_items(values, count, backwards)
 
-    def pairs(self) -> list[tuple[Any, Any]]:
-        """Return the key-value pairs in order, as a new Python list."""
+    def pairs(self, count: int | None = None, backwards: bool = False) -> list[tuple[Any, Any]]:
+        """Return the key-value pairs of `keys(count, backwards)`, as a new Python list."""
         if self._undo_log is None or self._undo_log.tokens is None:
-            return list(self.ordered_entries().items())
-        return list(zip(self.keys(), self.values(), strict=True))
+            pairs = self.ordered_entries().items()
+            return list(pairs) if count is None else end_items(pairs, count, backwards)
+        return list(zip(self.keys(count, backwards), self.values(count, backwards), strict=True))
 
     def items(self) -> Iterator[tuple[Any, Any]]:
         """Iterate lazily over the key-value pairs in order.

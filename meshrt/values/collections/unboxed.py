@@ -6,6 +6,7 @@ the only owner.
 """
 
 from itertools import islice
+lazy from collections.abc import Reversible
 lazy from typing import Any, NoReturn
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, update_dict
@@ -36,6 +37,11 @@ def item_of(items: list[Any], index: int) -> Any:
 def no_item(items: Any, index: int, function: str = "set") -> NoReturn:
     """Raise the out-of-bounds panic of `List.<function>`."""
     raise Panic(f"List.{function}: index {index} out of bounds (len {len(items)})")
+
+
+def end_items(view: Reversible[Any], count: int, backwards: bool = False) -> list[Any]:
+    """Return at most `count` items from the start of a dict or its view, or from the end."""
+    return [*islice(reversed(view) if backwards else view, count)] if count > 0 else []
 
 
 def items_between(items: list[Any], first: int, last: int) -> list[Any]:

@@ -104,3 +104,20 @@ fn main() do
 end
 """
     assert ("receive_site" in ast.unparse(emitted_module(text))) == has_site
+
+
+@pytest.mark.parametrize("listing", ["m.keys()", "m.values()", "m.to_list()", "s.to_list()"])
+@pytest.mark.parametrize(
+    "read", ["head()", "last()", "at(2)", "take(n)", "reverse().take(n)", "is_empty()", "length()"]
+)
+def test_read_of_one_end_does_not_list_the_whole_table(listing: str, read: str) -> None:
+    text = f"pub fn read(m :: Map<Int, Int>, s :: Set<Int>, n :: Int) = {listing}.{read}"
+    code = ast.unparse(emitted_module(text))
+    assert not any(whole in code for whole in (".keys()", ".values()", ".pairs()", "to_list"))
+
+
+def test_decimal_of_a_literal_is_created_once() -> None:
+    module = emitted_module("pub fn is_large(d :: Decimal) = d > Decimal.from(500)")
+    functions = [node for node in module.body if isinstance(node, ast.FunctionDef)]
+    assert "500" in ast.unparse(module)
+    assert not any("500" in ast.unparse(function) for function in functions)
