@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import httpcore2
 import trio
-from trio.lowlevel import notify_closing, wait_readable, wait_writable
+from trio.lowlevel import checkpoint_if_cancelled, notify_closing, wait_readable, wait_writable
 
 from meshrt.system.forking import close_on_fork
 
@@ -32,6 +32,13 @@ class Backend(httpcore2.AsyncNetworkBackend):
             tcp = _TcpStream(await _connect(host, port))
         except OSError as error:
             raise httpcore2.ConnectError(error) from error
+        try:
+            # If the cancellation took effect in `httpcore2`, before the first request, the pool
+            # would never use or close the connection.
+            await checkpoint_if_cancelled()
+        except BaseException:
+            await tcp.aclose()
+            raise
         return _PoolStream(tcp, tcp)
 
 
@@ -151,6 +158,8 @@ class _PoolStream(httpcore2.AsyncNetworkStream):
                 self._stream, ssl_context, server_hostname=server_hostname, https_compatible=True
             )
             await tls.do_handshake()
+            # The reason is that of `Backend.connect_tcp`.
+            await checkpoint_if_cancelled()
         except BaseException as error:
             await self._tcp.aclose()
             if isinstance(error, _FAILURES):

@@ -22,7 +22,7 @@ from hypothesis import strategies as st
 
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.structs.http_response import HttpResponse
-from meshrt.web.client import exchange, pool, redirects
+from meshrt.web.client import exchange, network, pool, redirects
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
 from tests.support.certificates import TestAuthority
@@ -693,3 +693,31 @@ def test_connection_is_closed_in_a_forked_child(host: str, monkeypatch: pytest.M
     monkeypatch.setattr("meshrt.web.client.network.close_on_fork", registered.append)
     with Server(lambda _request: answer(200, str(registered[0].getpeername()[1]))) as server:
         assert response(Request("GET", f"http://{host}:{server.port}")).body == str(server.port)
+
+
+@pytest.mark.parametrize("has_tls", [False, True])
+def test_request_that_is_cancelled_as_it_connects_leaves_no_connection(
+    authority: TestAuthority, monkeypatch: pytest.MonkeyPatch, has_tls: bool
+) -> None:
+    owner, name = (trio.SSLStream, "do_handshake") if has_tls else (network, "_connect")
+    connect, scope = getattr(owner, name), trio.CancelScope()
+    sockets: list[socket.socket] = []
+
+    async def connect_and_cancel(*arguments: object) -> object:
+        connected = await connect(*arguments)
+        scope.cancel()
+        return connected
+
+    async def ask(url: str) -> list[int]:
+        kept = Pool(max_idle=1)
+        with scope:
+            await exchange.send(kept, Request("GET", url))
+        descriptors = [sock.fileno() for sock in sockets]
+        await kept.close()
+        return descriptors
+
+    monkeypatch.setattr(owner, name, connect_and_cancel)
+    monkeypatch.setattr(network, "close_on_fork", sockets.append)
+    files = authority.files("localhost") if has_tls else None
+    with Server(lambda _request: answer(), files) as server:
+        assert trio.run(ask, server.url) == [-1]
