@@ -10,7 +10,7 @@ aliases again.
 The keys of a claimed table are always native.
 """
 
-from sys import getrefcount
+from sys import _getframemodulename, getrefcount
 lazy from typing import Any, Final
 
 from meshrt.values.collections.undo_log import UndoLog
@@ -22,8 +22,9 @@ UNALIASED: Final = 2
 It is also the count of a handler's parameter that only the service refers to.
 """
 
-IN_PLACE_UPDATES: Final = [0]
-"""The number of in-place updates so far. A handler that has made one must not be run again."""
+# A handler that runs in its caller is repeated after a stack overflow, so it must not update in
+# place on a deep stack. Every overflow needs more frames than this.
+_DEEP: Final = 500
 
 
 def claim_table(is_unaliased: bool, table: PersistentDict) -> None:
@@ -33,7 +34,7 @@ def claim_table(is_unaliased: bool, table: PersistentDict) -> None:
     version of a table refers to the version that has the dict, so it counts as an alias.
     """
     undo_log = table._undo_log
-    if is_unaliased and getrefcount(table.entries) == UNALIASED:
+    if is_unaliased and getrefcount(table.entries) == UNALIASED and not _getframemodulename(_DEEP):
         if undo_log is not None and undo_log.sorted:
             table._undo_log = None
     elif undo_log is None:
@@ -47,7 +48,6 @@ def put_claimed(table: PersistentDict, key: Any, value: Any = None) -> Persisten
     if table._undo_log is not None:
         return table.put(key, value)
     table.entries[key] = value  # type: ignore[index]
-    IN_PLACE_UPDATES[0] += 1
     return table
 
 
@@ -56,5 +56,4 @@ def delete_claimed(table: PersistentDict, key: Any) -> PersistentDict:
     if table._undo_log is not None:
         return table.delete(key)
     table.entries.pop(key, None)  # type: ignore[union-attr]
-    IN_PLACE_UPDATES[0] += 1
     return table

@@ -8,7 +8,7 @@ import pytest
 
 from meshrt.program.startup import run as run_main
 from meshrt.values import Map
-from meshrt.values.collections.claimed_tables import IN_PLACE_UPDATES, claim_table, put_claimed
+from meshrt.values.collections.claimed_tables import claim_table, put_claimed
 from tests.support.emitted_code import emitted_module
 
 STORE = """
@@ -66,9 +66,18 @@ def run(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> R
         names: dict[str, Any] = {"__name__": "mesh.main"}
         exec(compile(emitted_module(text), "main.mpl", "exec"), names)
         names |= replaced
-        before = IN_PLACE_UPDATES[0]
+        in_place = []
+
+        def counting(update):
+            def counted(table, *arguments):
+                in_place.append(table._undo_log is None)
+                return update(table, *arguments)
+
+            return counted
+
+        names |= {n: counting(names[n]) for n in ("put_claimed", "delete_claimed") if n in names}
         run_main(names["__mesh_main__"])
-        return Result(*capfd.readouterr(), IN_PLACE_UPDATES[0] - before)
+        return Result(*capfd.readouterr(), sum(in_place))
 
     return start
 
@@ -307,17 +316,23 @@ def test_claim_keeps_the_order_that_an_undone_deletion_has_disturbed() -> None:
     assert put_claimed(table, 20).keys() == [*range(21)]
 
 
-def test_stack_overflow_in_an_inline_handler_never_repeats_an_update(run: Run) -> None:
-    calls = []
+def test_service_survives_a_stack_overflow_of_its_caller_after_an_update(run: Run) -> None:
+    overflows = [RecursionError]
 
-    def overflow(number: int) -> int:
-        calls.append(number)
-        raise RecursionError
+    def overflow_once(number: int) -> int:
+        if overflows:
+            raise overflows.pop()
+        return 0
 
     members = """call Big(k :: Int) :: Int do |s|
         (%{s | levels: raised(s.levels, 0)}, k + 1)
         end"""
-    body = "let p = Store.start(stock(1))\nTimer.sleep(1)\nStore.big(p, 9223372036854775807)"
-    result = run(body, members, wrap=overflow)
-    assert (result.updates, len(calls)) == (1, 1)
-    assert "stack overflow" in result.errors
+    rest = """fn dive(p, depth :: Int) -> Int do
+        if depth == 0 do Store.big(p, 9223372036854775807) else dive(p, depth - 1) * 0 end
+        end"""
+    body = """let p = Store.start(stock(1))
+        Timer.sleep(1)
+        dive(p, 600)
+        println("${Store.all(p).levels}")"""
+    result = run(body, members, rest, wrap=overflow_once)
+    assert (result.output, result.errors, overflows) == ("%{0 => 1}\n", "", [])
