@@ -51,11 +51,12 @@ class ThreadQueue:
         self._sleeper: list[None] = []
         # The module's globals may be gone when `__del__` runs.
         self._free = _free
-        self._lock = c_void_p(_allocate())
-        _acquire(self._lock, 0)
+        # Most queues of a burst of slow calls never need a lock, so the first sleep allocates it.
+        self._lock: c_void_p | None = None
 
     def __del__(self) -> None:
-        self._free(self._lock)
+        if self._lock is not None:
+            self._free(self._lock)
 
     def put(self, item: object, will_wait: bool = False) -> None:
         """Add an item, and `wake` the receiver."""
@@ -75,6 +76,9 @@ class ThreadQueue:
         """Return the oldest item, or `NOTHING` after a timeout from `timeout_of`."""
         items = self.items
         while not items:
+            if self._lock is None:
+                self._lock = c_void_p(_allocate())
+                _acquire(self._lock, 0)
             self._sleeper.append(None)
             # The loop repeats after a late wake-up for an item that has been taken already.
             if items or not _sleep(self._lock, timeout, 0):

@@ -64,6 +64,12 @@ def test_queue_delivers_every_item_in_order_despite_timeouts() -> None:
     assert back.take(timeout_of(0)) is NOTHING
 
 
+def test_queue_allocates_no_lock_until_its_receiver_sleeps() -> None:
+    queue = ThreadQueue()
+    queue.put(1)
+    assert (queue.take(FOREVER), queue._lock) == (1, None)
+
+
 @pytest.mark.usefixtures("patient")
 def test_short_calls_share_a_thread_and_do_not_suspend(program: Program, waits: list[bool]) -> None:
     source = """
