@@ -122,4 +122,6 @@ def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str
         allocated[place, int(size)] = int(count)
     for place in ("pub", "module", "service", "actor", "original"):
         # If each call copied the list, the ratio would be 4.
-        assert 0 < allocated[place, 4000] < 2.5 * allocated[place, 1000], place
+        assert allocated[place, 4000] <= 2.5 * allocated[place, 1000], place
+    # An update in place allocates nothing, but one of a shared list shows that the probe works.
+    assert allocated["original", 4000] > 0
