@@ -65,6 +65,9 @@ def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
         arms.append(arm)
         if arm.guard is None:
             return arms
+        # Each arm would unpack the tuple again, and so share its parts, as of `Queue.try_pop`.
+        if isinstance(variant.payload, ast.Tuple):
+            return []
     return []
 
 

@@ -1,5 +1,6 @@
 """Programs that narrowly miss the precondition of an optimization keep their meaning."""
 
+import ast
 from collections.abc import Callable
 from itertools import product
 from operator import ge, gt, le, lt
@@ -125,3 +126,17 @@ end""")
     kept: list[Map] = []
     assert len(run(kept.append)) == 2
     assert len(kept[0]) == 1
+
+
+def test_queue_that_is_matched_under_a_guard_stays_unboxed() -> None:
+    module = type_check("""
+fn drain(queue :: Queue<Int>, sum :: Int) -> Int do
+  case queue.try_pop() do
+    None -> sum
+    Some((n, rest)) when n > 10 -> drain(rest.push(n - 10), sum + 10)
+    Some((n, rest)) -> drain(rest, sum + n)
+  end
+end
+fn main() = println("${drain(Queue.new().push(25), 0)}")
+""")
+    assert "popleft" in ast.unparse(generate(module, analyse([module])))
