@@ -8,7 +8,7 @@ exempt='meshrt/process/sockets/reactor'
 if [ "$1" = win32 ]; then
     # These have such a test too.
     exempt="$exempt|meshrt/(process/scheduling/preemption|process/observe/cpu_sampler)"
-    exempt="$exempt|meshrt/system/stalled_output"
+    exempt="$exempt|meshrt/system/stalled_output|meshc/build/parallel"
     # Only features that call `require_posix` use the affected functions of these.
     exempt="$exempt|meshrt/(cluster/launcher|sim|python/workers|durable/store/sqlite/database)"
     exempt="$exempt|meshrt/process/(multicore/fork_server|offline|sockets/sharing)"

@@ -151,9 +151,11 @@ def size(entries: Map) -> int:
 def keys(entries: Map) -> List:
     """Return the keys in insertion order.
 
-    Cost: O(n). If `head`, `last`, `take`, `length` or `is_empty` follows in the same expression,
-    only the necessary entries are listed. That also applies to `Map.values`, `Map.to_list` and
+    If `head`, `last`, `take`, `length` or `is_empty` follows in the same expression, only the
+    necessary entries are listed. That also applies to `Map.values`, `Map.to_list` and
     `Set.to_list`.
+
+    Cost: O(n).
 
     Example: Map.keys(Map.put(%{"b" => 1}, "a", 2))  # => ["b", "a"]
     """

@@ -8,6 +8,7 @@ successor could not listen on the same port.
 import os
 import signal
 import stat
+import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -89,12 +90,12 @@ def restoring_on_fork(handlers: Mapping[signal.Signals, Any]) -> Iterator[None]:
 
 def _block_signals() -> None:
     # A child would lose a signal that arrives before it has its handlers.
-    if _handlers:
+    if sys.platform != "win32" and _handlers:
         _masks.before = signal.pthread_sigmask(signal.SIG_BLOCK, [*_handlers])
 
 
 def _unblock_signals() -> None:
-    if (mask := vars(_masks).pop("before", None)) is not None:
+    if sys.platform != "win32" and (mask := vars(_masks).pop("before", None)) is not None:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
