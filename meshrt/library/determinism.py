@@ -31,7 +31,8 @@ _DETERMINISTIC: Final = {
     "": "compare filter head map panic reduce tail",
     "Add": "add",
     "Base64": "decode decode_url encode encode_url",
-    "Bytes": "at concat from_base64 from_hex from_list gunzip gzip length slice to_list to_string",
+    "Bytes": """at concat empty from_base64 from_hex from_list from_utf8 gunzip gzip length slice
+        to_base64 to_hex to_list to_string to_utf8""",
     "Changeset": """cast cast_with_types changes errors get_change get_error valid validate_format
         validate_inclusion validate_length validate_number validate_required""",
     "Crypto": "hmac_sha256 hmac_sha512 secure_compare sha256 sha512 verify_password",

@@ -18,6 +18,8 @@ __mesh_preemptible__ = True
 _INLINE_COMPRESS_LIMIT = 50_000
 _INLINE_DECOMPRESS_LIMIT = 1000
 
+INVALID_UTF8 = "invalid utf-8"
+
 _GZIP = 31
 _INVALID_GZIP = "invalid gzip data"
 
@@ -53,7 +55,16 @@ def to_string(data: bytes) -> Variant:
     try:
         return Ok(decode_text(data))
     except UnicodeDecodeError:
-        return Err("invalid utf-8")
+        return Err(INVALID_UTF8)
+
+
+@mesh("Bytes.empty", "() -> Bytes")
+def empty() -> bytes:
+    """Return Bytes of length 0.
+
+    Example: Bytes.empty().length()  # => 0
+    """
+    return b""
 
 
 @mesh("Bytes.length", "(Bytes) -> Int")
