@@ -13,6 +13,7 @@ from meshrt.values import Map, display
 from meshrt.values.decimal import parsed_decimal
 from meshrt.values.number import parsed_int
 from meshrt.values.sql_strings import NULL, Blob
+from meshrt.values.to_string import stored_text
 
 # Each parser returns None or raises `RowMismatch` if the input is invalid for its type.
 _PARSERS: dict[str, Callable[[str], Any]] = {
@@ -125,7 +126,7 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
             if parsed is None:
                 errors = errors.put(name, "is invalid")
             else:
-                changes = changes.put(name, display(parsed))
+                changes = changes.put(name, stored_text(parsed))
             if isinstance(parsed, bool):
                 booleans.add(name)
     return Changeset(data, changes, errors, frozenset(booleans))

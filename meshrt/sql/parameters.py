@@ -8,8 +8,9 @@ lazy import json
 lazy from collections.abc import Sequence
 lazy from typing import Any
 
-from meshrt.values import List, Map, Panic, Some, display, float_text
+from meshrt.values import List, Map, Panic, Some, display
 from meshrt.values.sql_strings import NULL, Blob, Typed
+from meshrt.values.to_string import positional_text
 lazy from meshrt.sql.timestamps import timestamp_text
 
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
@@ -53,8 +54,9 @@ def scalar_parameter(value: Any) -> str:
     if isinstance(value, str):
         return value
     if value.__class__ in _NUMBERS:
-        # This saves the calls of the last line.
-        typed = _new_string(Typed, value if value.__class__ is int else float_text(value))
+        # This saves the calls of the last line. PostgreSQL takes `6` for an integer column, but not
+        # `6.0`.
+        typed = _new_string(Typed, value if value.__class__ is int else positional_text(value))
         typed.type_name = _TYPE_NAMES[value.__class__]
         return typed
     if isinstance(value, bytes):

@@ -8,6 +8,7 @@ from math import copysign, isfinite
 
 from meshrt.library.functions import mesh
 from meshrt.values import float_text, truncate
+from meshrt.values.to_string import positional_text
 
 __mesh_preemptible__ = True
 
@@ -32,9 +33,12 @@ def from_int(number: int) -> float:
 
 @mesh("Float.to_string", "(Float) -> String")
 def to_string(number: float) -> str:
-    """Return the shortest decimal string that parses back to the number, without an exponent.
+    """Return the shortest digits that parse back to the number, always with a point.
 
-    Example: Float.to_string(5.0)  # => "5"
+    Magnitudes from 1e16 and below 1e-4 have an exponent, as in `1.0e20` and `1.5e-7`. The special
+    values are `NaN`, `inf` and `-inf`.
+
+    Example: Float.to_string(5.0)  # => "5.0"
     """
     return float_text(number)
 
@@ -107,7 +111,7 @@ def _round_digits(number: float, places: int) -> tuple[str, str]:
 
     The fraction may lack trailing zeros.
     """
-    integer_part, _, fraction = float_text(abs(number)).partition(".")
+    integer_part, _, fraction = positional_text(abs(number)).partition(".")
     if places >= len(fraction):
         return integer_part, fraction
     digits = integer_part + fraction

@@ -9,9 +9,10 @@ lazy from meshrt.cluster.watches.definition import Watch
 lazy from meshrt.durable.continuity import routes
 lazy from meshrt.process.api import Process, Suspending
 lazy from meshrt.process.sockets.tls import context
-lazy from meshrt.values import Map, display
+lazy from meshrt.values import Map
 lazy from meshrt.values.json.encode import json_value
 lazy from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+lazy from meshrt.values.to_string import stored_text
 lazy from meshrt.web.http import middleware as http_middleware
 lazy from meshrt.web.http import server, test_client
 lazy from meshrt.web.http.admin import with_admin_routes
@@ -209,7 +210,7 @@ def idempotency_key(request: Request, user: object) -> str:
 
     Example: HTTP.idempotency_key(request, "ann")  # => "ann/a1"
     """
-    return request_id(request, display(user))
+    return request_id(request, stored_text(user))
 
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)

@@ -1,8 +1,8 @@
 """The unambiguous printer, for the REPL, crash reports, failed assertions and snapshots.
 
 It uses Mesh source syntax where there is one. Unlike `inspect`, whose output the language defines,
-it quotes and escapes strings at every depth, keeps the point of a float and the colon of an atom,
-and shows the content of bytes. The traversal uses an explicit stack, so it handles any depth.
+it quotes and escapes strings at every depth, keeps the colon of an atom, and shows the content of
+bytes. The traversal uses an explicit stack, so it handles any depth.
 """
 
 from itertools import chain, cycle
@@ -12,7 +12,7 @@ lazy from typing import Any, Final
 from meshrt.values.atom import Atom
 from meshrt.values.containers import COMPOSITE, container_of
 from meshrt.values.structural import LEAVES
-from meshrt.values.to_string import CONTROLS, display, float_text, untyped_text
+from meshrt.values.to_string import CONTROLS, display, untyped_text
 lazy from meshrt.values.containers import Container
 
 __mesh_preemptible__ = True
@@ -133,9 +133,6 @@ def format_scalar(value: Any) -> str:
         return _quote(value)
     if cls is bytes:
         return f"Bytes({value.hex()})"
-    if cls is float:
-        text = float_text(value)
-        return f"{text}.0" if text.lstrip("-").isdigit() else text
     return format_atom(value.name) if cls is Atom else display(value)
 
 

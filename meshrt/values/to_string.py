@@ -38,9 +38,22 @@ CONTROLS = "".join(
 
 
 def float_text(number: float) -> str:
-    """Return the shortest decimal string that parses back to `number`.
+    """Return the shortest digits that parse back to `number`, always with a point.
 
-    It has no exponent and no trailing `.0`. The special values are `NaN`, `inf`, `-inf` and `-0`.
+    Magnitudes from 1e16 and below 1e-4 have an exponent, as in `1.0e20` and `1.5e-7`. The special
+    values are `NaN`, `inf` and `-inf`.
+    """
+    text = repr(number)
+    if "e" not in text:
+        return "NaN" if text == "nan" else text
+    mantissa, _, exponent = text.partition("e")
+    return f"{mantissa}{'' if '.' in mantissa else '.0'}e{int(exponent)}"
+
+
+def positional_text(number: float) -> str:
+    """Return the digits of `float_text` without an exponent or a trailing `.0`.
+
+    SQL parameters and ids use this form. It must not change, because it is stored.
     """
     text = repr(number)
     if text[-2:] == ".0":
@@ -66,6 +79,8 @@ _LEAF_TEXT: dict[type, Callable[[Any], str]] = {
     bytes: lambda data: f"Bytes({len(data)})",
 }
 
+_STORED_LEAF_TEXT = _LEAF_TEXT | {float: positional_text}
+
 
 def display(value: Any) -> str:
     """Convert a value to a string, as string interpolation does."""
@@ -77,6 +92,11 @@ def display(value: Any) -> str:
     if leaf is not None:
         return leaf(value)
     return write([value])
+
+
+def stored_text(value: Any) -> str:
+    """Like `display`, for an id or a column, where a Float has its `positional_text`."""
+    return write([value], leaves=_STORED_LEAF_TEXT)
 
 
 NEEDS_TYPES: set[type] = set()
@@ -132,7 +152,13 @@ def inspect(value: Any) -> str:
     return write(value.mesh_lay_out(layout), is_debug=True)
 
 
-def write(tokens: list[Any], *, is_debug: bool = False, is_error: bool = False) -> str:
+def write(
+    tokens: list[Any],
+    *,
+    is_debug: bool = False,
+    is_error: bool = False,
+    leaves: dict[type, Callable[[Any], str]] = _LEAF_TEXT,
+) -> str:
     """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display."""
     out: list[str] = []
     stack = tokens[::-1]
@@ -142,7 +168,7 @@ def write(tokens: list[Any], *, is_debug: bool = False, is_error: bool = False) 
         if cls is str:
             out.append(value)
             continue
-        leaf = _LEAF_TEXT.get(cls)
+        leaf = leaves.get(cls)
         if leaf is not None:
             out.append(leaf(value))
             continue
@@ -153,7 +179,7 @@ def write(tokens: list[Any], *, is_debug: bool = False, is_error: bool = False) 
             stack += value.mesh_lay_out(cls.mesh_debug_layout)[::-1] if text is None else (text,)
             continue
         if not is_debug and "Display" not in getattr(cls, "mesh_derives", ("Display",)):
-            out.append(write([value], is_debug=True, is_error=is_error))
+            out.append(write([value], is_debug=True, is_error=is_error, leaves=leaves))
             continue
         tokens_of = getattr(cls, "mesh_tokens", None)
         if tokens_of is not None:

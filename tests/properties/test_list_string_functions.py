@@ -182,7 +182,8 @@ def test_to_int_and_to_float_follow_the_number_grammar(before: str, text: str, a
 @given(st.floats())
 def test_floats_round_trip_through_strings(number: float) -> None:
     text = float_text(number)
-    assert "e" not in text and not text.endswith(".0")
+    assert re.fullmatch(r"-?\d+\.\d+(e-?[1-9]\d*)?|-?inf|NaN", text)
+    assert ("e" in text) == (1e16 <= abs(number) < math.inf or 0 < abs(number) < 1e-4)
     found = strings.to_float(text)
     assert found is not NONE
     if math.isnan(number):

@@ -8,7 +8,8 @@ from typing import Final
 from meshrt.sim.boundaries import reach_operation
 from meshrt.sim.events.recording import is_polling, show
 from meshrt.sim.kernel import sim
-from meshrt.values import Err, Ok, display
+from meshrt.values import Err, Ok
+from meshrt.values.to_string import stored_text
 
 _SHOWN_ROWS: Final = 3
 
@@ -40,7 +41,7 @@ def before_statement(sql: str) -> float:
 
 def after_statement(sql: str, parameters: Sequence[str], result: object) -> float:
     """Announce that the database has run a statement. Return the delay of its `result`."""
-    texts = [each if isinstance(each, str) else display(each) for each in parameters]
+    texts = [each if isinstance(each, str) else stored_text(each) for each in parameters]
     statement = " ".join(sql.split()) + (f" with [{show(texts)}]" if texts else "")
     if isinstance(result, Err):
         sim.record(sim.running.name, "failure", f"{statement} failed: {result._0}")

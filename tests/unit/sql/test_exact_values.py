@@ -15,9 +15,10 @@ from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 from meshrt.std import datetime as dates
 from meshrt.std import repo
-from meshrt.values import Err, List, Ok, float_text
+from meshrt.values import Err, List, Ok
 from meshrt.values.calendar.civil import FIRST, LAST
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, Typed
+from meshrt.values.to_string import positional_text
 from tests.unit.sql.pools import SqlitePool, finished, memory_database, row
 
 TABLE = "CREATE TABLE t (r REAL, n NUMERIC(30, 2), s TEXT, i INTEGER)"
@@ -37,11 +38,11 @@ def test_floats_of_all_magnitudes_round_trip_in_sqlite() -> None:
     pool = SqlitePool(TABLE)
     generator = random.Random(1)
     numbers = [struct.unpack("d", generator.randbytes(8))[0] for _ in range(1500)]
-    texts = [*map(float_text, filter(isfinite, numbers)), "inf", "-inf", "NaN"]
+    texts = [*map(positional_text, filter(isfinite, numbers)), "inf", "-inf", "NaN"]
     for text in texts:
         assert pool.database.execute("INSERT INTO t (r, s) VALUES (?, ?)", [text] * 2) == Ok(1)
     rows = finished(pool.query(None, "SELECT r, s FROM t", []))._0
-    assert [float_text(row_float(each["r"])) for each in rows] == texts
+    assert [positional_text(row_float(each["r"])) for each in rows] == texts
     assert [each["s"] for each in rows] == texts
 
 

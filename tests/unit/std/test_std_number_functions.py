@@ -57,7 +57,7 @@ def test_format_rounds_the_displayed_decimal_value(number: float, places: int) -
 @example(50.0, -2)
 def test_round_rounds_the_displayed_decimal_value(number: float, places: int) -> None:
     assert floats.round_number(number, places) == float(shown(number, places))
-    assert float_text(floats.round_number(-0.001, 2)) == "0"
+    assert float_text(floats.round_number(-0.001, 2)) == "0.0"
 
 
 def test_round_handles_non_finite_values_and_extreme_precision() -> None:
