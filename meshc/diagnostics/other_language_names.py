@@ -22,7 +22,7 @@ STRING_PREFIX_HELP = {
 
 # Values and functions.
 _NAMES: dict[str, str] = {
-    **dict.fromkeys(("null", "NULL", "undefined", "nothing", "void", "Null"), _NULL),
+    **dict.fromkeys(("null", "NULL", "undefined", "nothing", "void"), _NULL),
     **dict.fromkeys(("printf", "puts", "echo", "print_line", "writeln", "putStrLn"), _PRINT),
     **dict.fromkeys(("console", "say", "write", "log", "System"), _PRINT),
     **dict.fromkeys(("len", "length", "size", "count", "strlen"), _LENGTH),

@@ -18,22 +18,28 @@ lazy from meshrt.sql.execute import Running
 
 
 class Association(NamedTuple):
-    """An entry of `__relationship_meta__()`: `kind:name:Target:foreign_key:target_table`."""
+    """An entry of `__relationship_meta__()`: `kind:name:Target:foreign_key:table:key:Owner`.
+
+    `table` is that of the target, and `referenced` the primary key to which `foreign_key` refers.
+    An entry that is written by hand may omit the last two parts.
+    """
 
     kind: str
     name: str
     target: str
     foreign_key: str
     table: str
+    referenced: str = "id"
+    owner: str = ""
 
     @property
     def key(self) -> str:
         """The column of the owning row that matches `other_key` in the related rows."""
-        return self.foreign_key if self.kind == "belongs_to" else "id"
+        return self.foreign_key if self.kind == "belongs_to" else self.referenced
 
     @property
     def other_key(self) -> str:
-        return "id" if self.kind == "belongs_to" else self.foreign_key
+        return self.referenced if self.kind == "belongs_to" else self.foreign_key
 
 
 def preload(
@@ -43,7 +49,8 @@ def preload(
 
     Shorter paths are loaded first, because nested associations attach to their results.
     """
-    associations = [Association(*entry.split(":")) for entry in metadata if entry.count(":") == 4]
+    entries = (entry.split(":") for entry in metadata)
+    associations = [Association(*parts) for parts in entries if 5 <= len(parts) <= 7]
     for path in sorted(paths, key=lambda path: path.count(".")):
         parents = path.split(".")
         name = parents.pop()
@@ -78,11 +85,13 @@ def _find(
 def _find_association(
     associations: Sequence[Association], name: str, owner: str
 ) -> Association | None:
-    """Return the association called `name`, or None.
+    """Return the association `name` of the struct `owner`, or the first of any struct for `""`.
 
-    If there are several, prefer the one whose foreign key is named after `owner`.
+    Among entries without an owner, prefer the one whose foreign key is named after `owner`.
     """
-    candidates = [association for association in associations if association.name == name]
+    candidates = [
+        a for a in associations if a.name == name and (a.owner in (owner, "") or not owner)
+    ]
     preferred = [
         candidate for candidate in candidates if candidate.foreign_key == f"{owner.lower()}_id"
     ]

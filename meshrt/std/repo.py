@@ -124,8 +124,8 @@ def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: L
 
     A `has_many` association is a list of rows. Any other is a single row, which is empty if it is
     missing. `metadata` comes from `__relationship_meta__()`. A nested association such as
-    `posts.comments` needs the metadata of both structs, and `posts` must also be in `associations`.
-    Each association takes one query, regardless of the number of rows.
+    `posts.comments` needs the metadata of both structs, first that of `rows`, and `posts` must also
+    be in `associations`. Each association takes one query, regardless of the number of rows.
 
     Example: let plants = [%{"id" => "7", "bed_id" => "1"}]
              let rows = Repo.preload(pool, plants, ["bed"], ["belongs_to:bed:Bed:bed_id:beds"])?

@@ -24,6 +24,7 @@ from meshrt.values import (
 )
 from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
+from meshrt.values.db_value import Null
 from meshrt.values.decimal import decimal_of
 from meshrt.values.frame import Text
 from meshrt.values.name_error import Taken
@@ -71,6 +72,7 @@ VALUES: dict[str, Any] = {
     "Run": Run("Main.a", "a", "Int"),
     "Signal": Signal("a", "Int"),
     "Stream": Stream("a", "Int"),
+    "DbValue": Null,
     "Frame": Text("a"),
     "StreamEvent": Emitted(1),
     "Json": "{}",

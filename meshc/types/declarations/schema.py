@@ -1,5 +1,6 @@
 """Compile-time constants that `deriving(Schema)` generates for a struct."""
 
+from meshc.modules.schema_targets import table_of
 from meshc.types.declarations.derived import column_type
 from meshc.types.environment.declarations import StructInfo
 
@@ -9,14 +10,13 @@ Column = tuple[str, bool]
 
 _SQL = {"Int": "BIGINT", "Float": "DOUBLE PRECISION", "Bool": "BOOLEAN"}
 _EXACT = _SQL | {"Decimal": "NUMERIC", "Bytes": "BYTEA", "DateTime": "TIMESTAMPTZ"}
-_RELATIONS = ("belongs_to", "has_many", "has_one")
 _TIMESTAMPS = ("inserted_at", "updated_at")
 
 
 def schema_constants(info: StructInfo) -> dict[str, Constant]:
     """Return the value of each schema function of a struct, keyed by function name."""
     definition = info.definition
-    table_stem = info.name.lower()
+    table = table_of(info.name, definition.options)
     values = {option.word: option.value for option in definition.options}
     columns = {name: column_type(type_) for name, type_ in info.fields.items()}
     if values.get("timestamps") is True:
@@ -24,15 +24,19 @@ def schema_constants(info: StructInfo) -> dict[str, Constant]:
     relations: list[str] = []
     details: list[str] = []
     for option in definition.options:
-        if option.word in _RELATIONS:
+        if option.target is not None:
             relation = f"{option.word}:{option.value}:{option.target}"
-            owner = option.value if option.word == "belongs_to" else table_stem
+            other, other_key = info.related_tables.get(option.target) or table_of(option.target)
+            if option.word == "belongs_to":
+                foreign_key, key = f"{option.value}_id", other_key
+            else:
+                foreign_key, key = f"{info.name.lower()}_id", table.primary_key
             relations.append(relation)
-            details.append(f"{relation}:{owner}_id:{str(option.target).lower()}s")
+            details.append(f"{relation}:{foreign_key}:{other}:{key}:{info.name}")
     constants: dict[str, Constant] = {
-        "__table__": str(values.get("table", f"{table_stem}s")),
+        "__table__": table.name,
         "__fields__": tuple(columns),
-        "__primary_key__": str(values.get("primary_key", "id")),
+        "__primary_key__": table.primary_key,
         "__relationships__": tuple(relations),
         "__relationship_meta__": tuple(details),
         "__field_types__": tuple(

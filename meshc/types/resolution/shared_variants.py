@@ -11,7 +11,12 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.declarations.declarations import expected_variant, qualified_variant
-from meshc.types.environment.declarations import SHARED_VARIANTS, SumInfo, VariantInfo
+from meshc.types.environment.declarations import (
+    BUILT_IN_SUMS,
+    SHARED_VARIANTS,
+    SumInfo,
+    VariantInfo,
+)
 from meshc.types.matching.system_messages import alternatives
 from meshc.types.resolution.ambiguous_names import qualified_spelling, report_ambiguous_name
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
@@ -65,6 +70,8 @@ def defer_variant(
 ) -> Type:
     """Return the type of a variant expression, and call `use` once that type selects a variant."""
     result = cx.fresh()
+    # A common payload lets a call check and convert its arguments before the variant is known.
+    own_type = TFun(default.payload, result) if _has_common_payload(cx, default) else result
 
     def resolve(expected: Type | None = None) -> None:
         variant = variant_for(cx, default, expected)
@@ -74,12 +81,20 @@ def defer_variant(
             report_ambiguous_variant(cx, node.span, default)
             cx.unify(result, ERROR, node.span)
         else:
-            type_ = use(variant)
-            cx.expect(result, type_, node.span)
+            cx.expect(own_type, use(variant), node.span)
 
     cx.refs[node] = default.ref
     cx.wait(Deferred(result, (), resolve, resolve), node.span, [result])
-    return result
+    return own_type
+
+
+def _has_common_payload(cx: Context, default: VariantInfo) -> bool:
+    """Return whether a name means built-in variants that all have the same payload, as `Text`."""
+    name = default.ref.name
+    if name in cx.shared_variants or not default.payload:
+        return False
+    sums = (sum_ for sum_ in BUILT_IN_SUMS.values() if name in sum_.variants)
+    return all(sum_.variants[name].payload == default.payload for sum_ in sums)
 
 
 def narrow_by_patterns(cx: Context, subject: Type, patterns: Iterable[tree.Pattern]) -> None:

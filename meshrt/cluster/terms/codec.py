@@ -64,6 +64,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.run_state import per_run
 from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
+from meshrt.values import db_value as db_value  # Registers the type for decoding.
 from meshrt.values import frame as frame  # Registers the type for decoding.
 from meshrt.values import name_error as name_error  # Registers the type for decoding.
 from meshrt.values import stream_event as stream_event  # Registers the type for decoding.

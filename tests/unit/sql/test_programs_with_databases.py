@@ -20,6 +20,17 @@ def test_garden_program_runs_on_postgresql(postgres: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("name", ["db_values", "related/main"])
+def test_db_values_and_configured_tables_on_sqlite(name: str) -> None:
+    assert printed(name, "sqlite::memory:") == (PROGRAMS / f"{name}.out").read_text()
+
+
+@pytest.mark.parametrize("name", ["db_values", "related/main"])
+def test_db_values_and_configured_tables_on_postgresql(name: str, postgres: str) -> None:
+    assert printed(name, postgres) == (PROGRAMS / f"{name}.out").read_text()
+
+
+@pytest.mark.slow
 def test_values_round_trip_in_sqlite() -> None:
     assert printed("round_trips", "sqlite::memory:") == (PROGRAMS / "round_trips.out").read_text()
 
