@@ -78,6 +78,7 @@ OPERATORS: Final = (
 # FROM: a `from` that starts an import.
 # FOREIGN: the `@` of `@python`.
 # MATCHING: the word of `receive matching do`.
+# GROUPED: the word of `spawn grouped(…)`.
 # WATCH: the word that starts a watch in a service.
 # ERROR: a placeholder for source that error recovery removed.
 # TEST (`test`, `describe`), SETUP (`setup`, `teardown`), ASSERT_RECEIVE: only in test files.
@@ -85,7 +86,7 @@ OPERATORS: Final = (
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",
     "SLOT", "NL", "DO_TC", "FN", "FROM", "ELIF", "ARROW_NL", "DERIVING", "ERROR", "EOF",
-    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING", "WATCH",
+    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING", "GROUPED", "WATCH",
 )
 # fmt: on
 
@@ -148,6 +149,7 @@ _PRETTY: Final = {
     "ARROW_NL": "`->`",
     "DERIVING": "`deriving`",
     "MATCHING": "`matching`",
+    "GROUPED": "`grouped`",
     "WATCH": "`watch`",
     "FOREIGN": "`@`",
     "%{": "`%{`",

@@ -13,6 +13,7 @@ syntax match meshConstant +\<\%(true\|false\|nil\)\>+
 syntax match meshControl +^\s*\zsfrom\ze\s\+\u+
 syntax match meshControl +\<as\ze\s\+\u+
 syntax match meshOperator +\%(\<receive\s\+\)\@<=matching+
+syntax match meshOperator +\%(\<spawn\s\+\)\@<=grouped+
 syntax match meshDeclaration +\<watch\ze\s\+\u+
 syntax match meshDeclaration +\<deriving\ze\s*(+
 syntax match meshDeclaration +^\s*\zs\%(test\|describe\)\ze\s*(.*)\s*do\>+

@@ -27,5 +27,6 @@
 ((identifier) @keyword . (identifier) (#any-of? @keyword "as"))
 ((annotated (identifier) @keyword .) . (type) (#eq? @keyword "watch"))
 ("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))
+("spawn" . (identifier) @keyword.operator (#eq? @keyword.operator "grouped"))
 (comment) @comment
 (block_comment) @comment

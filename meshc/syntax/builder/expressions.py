@@ -10,7 +10,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax import literals
 from meshc.syntax.builder.context import RULES, TreeBuilder, rule
-from meshc.syntax.token_kinds import CODE, NAME, PRECEDENCE
+from meshc.syntax.token_kinds import CODE, NAME, PRECEDENCE, kind_set
 from meshc.syntax.tree import (
     Atom,
     Binary,
@@ -51,6 +51,7 @@ _OPERATOR = {kind: _SYNONYMS.get(NAME[kind], NAME[kind]) for kind in PRECEDENCE}
 _PIPE, _SLOT, _MINUS, _DOT = CODE["|>"], CODE["SLOT"], CODE["-"], CODE["."]
 _CONS = CODE["::"]
 _PIPES = frozenset((_PIPE, _SLOT))
+_CONTINUES_STAGE = (PRECEDENCE.keys() - _PIPES) | kind_set("( . [ ? {")
 _PREFIXES = frozenset(CODE[name] for name in ("-", "!", "not"))
 _INT, _FLOAT, _STR, _ID = CODE["INT"], CODE["FLOAT"], CODE["STR"], CODE["ID"]
 _SELF, _ATOM, _REGEX, _NIL = CODE["self"], CODE["ATOM"], CODE["REGEX"], CODE["nil"]
@@ -210,9 +211,22 @@ def _pipe(cx: TreeBuilder, left: _Operand, operator: int, right: _Operand) -> Ex
     # Truncate very long slot numbers. They are out of range either way.
     slot = 1 if cx.kinds[operator] == _PIPE else max(int(cx.word(operator)[1:-1][:9]), 1)
     expr: Expr = Pipe(Span(left[1], end), left[0], stage, slot, cx.token_span(operator))
+    if isinstance(stage, Send | Spawn) and stage.span.start == stage_start:
+        expr = _with_operand(stage, expr.span, left[0], slot) or expr
     for end in reversed(try_ends):
         expr = Try(Span(left[1], end), expr)
     return expr
+
+
+def _with_operand(stage: Send | Spawn, span: Span, left: Expr, slot: int) -> Expr | None:
+    """Insert a piped value into `send` or `spawn`. Return None if `slot` is out of range."""
+    if isinstance(stage, Send):
+        args = list(stage.args)
+        args.insert(slot - 1, left)
+        return Send(span, tuple(args)) if slot <= 2 else None
+    args = [] if stage.target.span == stage.span else [stage.target, *stage.args]
+    args.insert(slot - 1, left)
+    return Spawn(span, args[0], tuple(args[1:])) if slot <= len(args) else None
 
 
 @rule("unary")
@@ -293,13 +307,16 @@ def _arguments(cx: TreeBuilder, n: Node) -> tuple[tuple[Expr, ...], tuple[FieldI
 
 @rule("actor_call")
 def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
-    args, keywords, _ = _arguments(cx, n.children[1])
+    args, keywords, _ = _arguments(cx, n.children[2])
     if keywords:
         entries = tuple((String(k.name_span, k.name), k.value) for k in keywords)
         span = Span(keywords[0].span.start, keywords[-1].span.end)
         args = (*args, Map(span, entries))
     if cx.kinds[n.start] == _SEND:
         return Send(cx.span(n), args)
+    if not args and cx.kinds[n.start - 1] == _PIPE and cx.kinds[n.end] not in _CONTINUES_STAGE:
+        # `_with_operand` replaces this placeholder, which it recognizes by its span.
+        args = (ErrorExpr(cx.span(n)),)
     if not args:
         cx.problem(
             n, "`spawn` needs an actor as its first argument", help="spawn(actor, arguments…)"

@@ -47,6 +47,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
             (rf"(?:{'|'.join(known.TESTS)})(?=\s*\(.*\)\s*do\b)", Keyword.Declaration),
             (rf"(?:{'|'.join(known.AROUND_TESTS)})(?=\s+do\b)", Keyword.Declaration),
             (r"(receive)(\s+)(matching)\b", bygroups(Keyword, Text, Keyword)),
+            (r"(spawn)(\s+)(grouped)\b", bygroups(Keyword, Text, Keyword)),
             (r"deriving(?=\s*\()", Keyword.Declaration),
             (r"watch(?=[ \t]+[A-Z])", Keyword.Declaration),
             (r"(?:from|as)(?=\s+[A-Z])", Keyword.Namespace),

@@ -126,6 +126,7 @@ def _declarations() -> list[Rule]:
         _parts(r"^\s*(assert_receive)\b(?!\s*\()", "keyword.declaration"),
         _parts(r"^\s*(child)(?=\s+[a-z_]\w*\s+do\b)", "keyword.declaration"),
         _parts(r"\b(receive)\s+(matching)\b", "keyword.operator", "keyword.operator"),
+        _parts(r"\b(spawn)\s+(grouped)\b", "keyword.operator", "keyword.operator"),
         _parts(r"\b(deriving)(?=\s*\()", "keyword.declaration"),
         _parts(r"\b(watch)(?=\s+[A-Z])", "keyword.declaration"),
         _parts(r"^\s*(from)(?=\s+[A-Z])", "keyword.control"),

@@ -68,6 +68,7 @@ def highlights() -> str:
         ),
         '((annotated (identifier) @keyword .) . (type) (#eq? @keyword "watch"))',
         '("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))',
+        '("spawn" . (identifier) @keyword.operator (#eq? @keyword.operator "grouped"))',
         "(comment) @comment",
         "(block_comment) @comment",
     ]

@@ -47,6 +47,7 @@ def syntax() -> str:
         ("Control", r"^\s*\zsfrom\ze\s\+\u"),
         ("Control", r"\<as\ze\s\+\u"),
         ("Operator", r"\%(\<receive\s\+\)\@<=matching"),
+        ("Operator", r"\%(\<spawn\s\+\)\@<=grouped"),
         ("Declaration", r"\<watch\ze\s\+\u"),
         ("Declaration", r"\<deriving\ze\s*("),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.TESTS)}\)\ze\s*(.*)\s*do\>"),
