@@ -2,6 +2,7 @@
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.diagnostics.json import render_json
+from meshc.diagnostics.limit import limited
 from meshc.diagnostics.text import render
 
-__all__ = ["Diagnostic", "Label", "render", "render_json"]
+__all__ = ["Diagnostic", "Label", "limited", "render", "render_json"]

@@ -3,20 +3,16 @@
 The layout follows the ariadne library. A report is a list of rows. A row is a list of (style, text)
 segments, each drawn in one colour. A *cell* is a terminal column to the right of the gutter.
 
-Column numbers in the header count characters. Underlines are measured in cells: tabs expand to
-multiples of four, wide East Asian characters take two cells, and combining characters take none.
+Column numbers in the header count characters, and underlines are measured in cells.
 """
 
-import re
-import unicodedata
-
 from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.diagnostics.excerpts import Excerpt
 from meshc.records import dataclass
 from meshc.source import Source, Span
 from meshrt.system.redaction import hide_url_credentials
-from meshrt.system.terminal import apply_style, cell_width, escape_controls, is_control
+from meshrt.system.terminal import apply_style, cell_width, escape_controls
 
-_TAB = 4
 _BAR_WIDTH = 4  # Width of the column for multi-line labels.
 
 _RED, _YELLOW, _BLUE = "31", "33", "34"
@@ -61,38 +57,6 @@ def clamp(span: Span, text: str) -> Span:
     return Span(start, end)
 
 
-def _mask_passwords(line: str) -> str:
-    """Hide the credentials of URLs in a source line. Interpolations are code, and stay visible."""
-    masked = list(hide_url_credentials(line, keep_length=True))
-    for code in re.finditer(r"\$\{[^{}]*\}", line):
-        masked[code.start() : code.end()] = code[0]
-    return "".join(masked)
-
-
-def _expand(line: str) -> tuple[str, list[int]]:
-    """Return the line as shown, and the cell of each character and of the end of the line."""
-    pieces: list[str] = []
-    cells: list[int] = []
-    at = 0
-    for char in _mask_passwords(line):
-        cells.append(at)
-        if char == "\t":
-            width = _TAB - at % _TAB
-            pieces.append(" " * width)
-        elif char.isprintable():
-            width = cell_width(char)
-            pieces.append(char)
-        elif is_control(char):
-            pieces.append(escape_controls(char))
-            width = len(pieces[-1])
-        else:
-            width = 0 if unicodedata.category(char) == "Cf" else 1
-            pieces.append("" if width == 0 else "\N{REPLACEMENT CHARACTER}")
-        at += width
-    cells.append(at)
-    return "".join(pieces), cells
-
-
 class _Report:
     """Renderer for one diagnostic."""
 
@@ -101,6 +65,7 @@ class _Report:
         self.rows: list[_Row] = []
         is_error = diagnostic.severity == "error"
         self.colour = _RED if is_error else _YELLOW
+        self.excerpts: dict[Source, dict[int, Excerpt]] = {}
         self.groups = self.grouped_labels()
         shown_lines = [label.last for _, labels in self.groups for label in labels]
         self.width = len(str(max(shown_lines)))
@@ -124,7 +89,8 @@ class _Report:
         for label, style in zip(d.labels, styles, strict=True):
             source = label.source or d.source
             groups.setdefault(source, []).append(_place(source, label.span, label.text, style))
-        for labels in groups.values():
+        for source, labels in groups.items():
+            self.excerpts[source] = _quote(source, labels)
             labels.sort(key=lambda label: (label.first, label.start, label.last))
             _separate(labels)
         return list(groups.items())
@@ -185,8 +151,7 @@ class _Report:
     def draw_line(
         self, source: Source, line: int, labels: list[_Label], opened: _Label | None
     ) -> None:
-        text, cells = _expand(source.line_text(line))
-        text = text.rstrip()
+        excerpt = self.excerpts[source][line]
         starting = next((x for x in labels if x.several_lines and x.first == line), None)
         closing = opened if opened is not None and opened.last == line else None
         single = [x for x in labels if not x.several_lines and x.first == line]
@@ -199,7 +164,7 @@ class _Report:
             else:
                 bar = [(opened.style if opened else _PLAIN, "│   " if opened else "    ")]
         number = str(line).rjust(self.width)
-        coloured = _colour_segments(text, single, starting, closing)
+        coloured = _colour_segments(excerpt.text, single, starting, closing)
         self.rows.append([(_MARGIN, f" {number} │ "), *bar, *coloured])
         continuing = starting or opened
         below: _Row = []
@@ -208,7 +173,7 @@ class _Report:
         if single:
             self.draw_labels(sorted(single, key=lambda x: x.anchor), below)
         if closing is not None:
-            length = _BAR_WIDTH + cells[-1] + 3
+            length = _BAR_WIDTH + excerpt.width + 3
             self.row((closing.style, "│"), (_PLAIN, " " * (length - 1)))
             arrow = "╰" + "─" * (length - 1)
             self.row((closing.style, arrow), (_PLAIN, f" {closing.text}" if closing.text else ""))
@@ -250,6 +215,7 @@ class _Report:
 
 
 def _place(source: Source, span: Span, text: str, style: str) -> _Label:
+    """Return a label whose `start` and `end` are columns, which `_quote` converts to cells."""
     start, end = clamp(span, source.text)
     first, column = source.position(start)
     last, end_column = source.position(end)
@@ -257,18 +223,23 @@ def _place(source: Source, span: Span, text: str, style: str) -> _Label:
         # The span ends with a newline, so end the label on the previous line.
         last -= 1
         end_column = len(source.line_text(last)) + 1
-    start_cell = _cell(source, first, column - 1)
-    end_cell = _cell(source, last, end_column - 1)
-    if first == last:
-        end_cell = max(end_cell, start_cell + 1)
-    return _Label(
-        first, start_cell, last, end_cell, hide_url_credentials(text), style, (first, column)
-    )
+    text = hide_url_credentials(text)
+    return _Label(first, column - 1, last, end_column - 1, text, style, (first, column))
 
 
-def _cell(source: Source, line: int, column: int) -> int:
-    cells = _expand(source.line_text(line))[1]
-    return cells[min(column, len(cells) - 1)]
+def _quote(source: Source, labels: list[_Label]) -> dict[int, Excerpt]:
+    """Return the excerpt of each line on which a label starts or ends, and fit the labels to it."""
+    columns: dict[int, list[int]] = {}
+    for label in labels:
+        columns.setdefault(label.first, []).append(label.start)
+        columns.setdefault(label.last, []).append(label.end)
+    excerpts = {line: Excerpt(source.line_text(line), columns[line]) for line in columns}
+    for label in labels:
+        label.start = excerpts[label.first].cell(label.start)
+        label.end = excerpts[label.last].cell(label.end)
+        if not label.several_lines:
+            label.end = max(label.end, label.start + 1)
+    return excerpts
 
 
 def _separate(labels: list[_Label]) -> None:

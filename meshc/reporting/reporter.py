@@ -6,7 +6,7 @@ lazy from json import dumps
 
 from meshc import ProjectError
 from meshrt.system import settings
-lazy from meshc.diagnostics import render, render_json
+lazy from meshc.diagnostics import limited, render, render_json
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.manifest.schema import ManifestError
 lazy from meshc.reporting.github_annotations import annotation, annotation_of
@@ -35,8 +35,8 @@ class Reporter:
         self.color = not json and not no_color and wants_colour(self.terminal)
 
     def diagnostics(self, diagnostics: Iterable[Diagnostic]) -> None:
-        """Print diagnostics, skipping duplicates."""
-        for diagnostic in diagnostics:
+        """Print diagnostics, skipping duplicates and those beyond the limit."""
+        for diagnostic in limited(diagnostics):
             text = render_json(diagnostic) if self.json else render(diagnostic, color=self.color)
             if text in self._printed_texts:
                 continue

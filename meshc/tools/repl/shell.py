@@ -7,7 +7,7 @@ from typing import Protocol
 import trio
 
 from meshc.build.pipeline import CompilationFailed
-from meshc.diagnostics import render
+from meshc.diagnostics import limited, render
 from meshc.discovery import InputFile, ProjectError
 from meshc.source import Source
 from meshc.tools.repl.input import Lines
@@ -163,7 +163,7 @@ class Shell:
 
         With `quiet`, do not print the names that it defines.
         """
-        for warning in prepared.warnings:
+        for warning in limited(prepared.warnings):
             write_error(render(warning, color=self._color) + "\n")
         outcome = await self.machine.run(prepared.job, text)
         if outcome.kind != "value":
@@ -200,5 +200,5 @@ class Shell:
             self.error(str(failure))
             return
         self.failed = True
-        for diagnostic in failure.diagnostics:
+        for diagnostic in limited(failure.diagnostics):
             write_error(render(diagnostic, color=self._color) + "\n")

@@ -8,7 +8,7 @@ import json
 import os
 from tempfile import TemporaryFile
 
-from meshc.diagnostics import Diagnostic, render_json
+from meshc.diagnostics import Diagnostic, limited, render_json
 from meshc.tools.testing.console import write_stdout
 from meshc.tools.testing.results import FileResult, TestResult
 from meshrt.system.terminal import escape_controls
@@ -58,7 +58,7 @@ class Events:
             "pass" if result.passed else "fail",
             seconds=round(result.seconds, 3),
             error=str(result.error or ""),
-            diagnostics=[json.loads(render_json(diagnostic)) for diagnostic in self.diagnostics],
+            diagnostics=[json.loads(render_json(d)) for d in limited(self.diagnostics)],
             output=self._output(os.fstat(self.output).st_size),
         )
         self._capture.close()

@@ -9,7 +9,7 @@ from typing import Final
 from meshc.build.incremental import compile_program
 from meshc.build.pipeline import CompilationFailed
 from meshc.confinement import is_within
-from meshc.diagnostics import render
+from meshc.diagnostics import limited, render
 from meshc.discovery import (
     MAIN,
     MANIFEST,
@@ -82,6 +82,6 @@ def compile_build(
         )
     except CompilationFailed as failed:
         errors = (error for error in failed.diagnostics if error.severity == "error")
-        text = "\n".join(render(error, color=False) for error in errors)
+        text = "\n".join(render(error, color=False) for error in limited(errors))
         raise ProjectError(f"the build does not compile\n{text}") from None
     return compiled_build(program.codes, directory)

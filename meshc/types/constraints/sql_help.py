@@ -48,6 +48,8 @@ def item_help(
 
     `hint` is the expected type of the whole list or map.
     """
+    if not cx.explains_errors:
+        return None
     expected = prune(hint) if hint is not None else None
     if isinstance(expected, TCon) and expected.args:
         expected = prune(expected.args[-1])

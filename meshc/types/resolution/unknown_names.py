@@ -66,6 +66,8 @@ def report_undefined(cx: Context, env: Env, node: tree.Name) -> None:
 
 
 def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
+    if not cx.explains_errors:
+        return []
     name = node.name
     if name in STRING_PREFIX_HELP and cx.source.text.startswith('"', node.span.end):
         return [STRING_PREFIX_HELP[name]]
