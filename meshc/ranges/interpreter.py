@@ -29,7 +29,6 @@ from meshc.ranges.stdlib_summaries import (
     CALLBACKS,
     RESULTS,
     TRANSFER_FUNCTIONS,
-    or_zero,
     source_positions,
 )
 from meshc.ranges.trip_counts import full_lists
@@ -639,7 +638,7 @@ class Interpreter:
             for i, value in enumerate(values)
             if i in at and value is not None
         ]
-        return or_zero(name, join(NOTHING, *parts))
+        return join(NOTHING, *parts)
 
     def _with_function(
         self,

@@ -96,11 +96,6 @@ def source_positions(name: str) -> tuple[int, ...] | None:
     return tuple(positions)
 
 
-def or_zero(name: str, result: Value) -> Value:
-    """Add 0 to the result of `Map.get`, which returns it for a missing key."""
-    return join(result, AbstractValue(0, 0)) if name == "Map.get" else result
-
-
 def _with_sizes(values: list[AbstractValue]) -> Value:
     return join(_A_SIZE, values[0])
 

@@ -26,7 +26,7 @@ lazy from meshrt.process.observe.crash_context import describe
 lazy from meshrt.process.observe.readiness_wait import report_to
 lazy from meshrt.process.observe.tracing import startup
 lazy from meshrt.system import log
-lazy from meshrt.system.crash.report import Context, check_end, hooks, report
+lazy from meshrt.system.crash.report import Context, check_end, exit_status, hooks, report
 lazy from meshrt.system.platforms import require_posix
 lazy from meshrt.system.service_manager import ServiceManager
 lazy from meshrt.system.tracing_switch import is_tracing
@@ -46,9 +46,9 @@ def start(
 ) -> int:
     """Import the module `entry`, run its `main`, and return the exit status.
 
-    The status is 1 if a setting is invalid, or if `main` panics or returns `Err`. The reason is
-    reported. The status is 130 after Ctrl-C, and `status` after `exit(status)`. Only a SystemExit
-    from Python code with a non-integer code propagates.
+    The status is 1 if the program cannot start or `main` returns `Err`, and 101 if `main` crashes.
+    The reason is reported. The status is 130 after Ctrl-C, and `status` after `exit(status)`. Only
+    a SystemExit from Python code with a non-integer code propagates.
 
     With `halt`, a running node does not prevent the exit: the program stops once `main` has
     returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN`,
@@ -62,6 +62,7 @@ def start(
         sys.setrecursionlimit(_DEPTH)
         set_collector()
     manager = _take_service_manager() if admin else None
+    has_started = False
     try:
         if manager and not uses_processes:
             # Without a scheduler, the program has no later point at which it could report.
@@ -85,6 +86,7 @@ def start(
             run_setup()
         if uses_processes:
             return run(main, halt=halt, admin=admin, manager=manager)
+        has_started = True
         result = main()
         if result is not None:
             check_end(result, None, of_main=True)
@@ -103,7 +105,7 @@ def start(
             # The user has quit the debugger.
             return 1
         report(failure)
-        return 1
+        return exit_status(failure) if has_started else 1
 
 
 def _take_service_manager() -> ServiceManager | None:

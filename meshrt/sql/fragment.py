@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
 from meshrt.sql.parameters import list_parameter, type_of
-from meshrt.values import Panic, inspect
+from meshrt.values import Panic
 from meshrt.values.sql_strings import NULL, Typed
 lazy from meshrt.sql.database import Dialect
 
@@ -205,7 +205,7 @@ def _sql_of(text: Text, sqlite: bool, parameters: list[str]) -> str:
 def _format_value(value: str) -> str:
     if isinstance(value, Typed) and value.type_name != "DateTime":
         return str(value)
-    return "NULL" if value is NULL else inspect(value)
+    return "NULL" if value is NULL else f'"{value}"'
 
 
 class SqlValue:

@@ -18,8 +18,8 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 def read_line() -> Variant:
     """Read the next line of standard input, without its line ending.
 
-    Returns `Ok("")` both for an empty line and at the end of input; use `IO.next_line` to
-    distinguish them. Returns `Err` if reading fails or the line is not UTF-8.
+    Returns `Err("end of input")` after the last line, where `IO.next_line` returns `None`. Returns
+    another `Err` if reading fails or the line is not UTF-8.
 
     Example: let name = IO.read_line()?
     """
@@ -29,7 +29,7 @@ def read_line() -> Variant:
         return Err(system_text(error))
     if isinstance(line, bytes):
         return Err(not_utf8(line))
-    return Ok(line or "")
+    return Err("end of input") if line is None else Ok(line)
 
 
 @mesh("IO.next_line", "() -> Option<String>", parks=True)

@@ -14,7 +14,6 @@ from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Map, Set, Some, Variant
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.collections.undo_log import ABSENT
-from meshrt.values.decimal import Decimal
 
 __mesh_preemptible__ = True
 
@@ -45,24 +44,13 @@ def put(entries: Map, key: Any, value: Any) -> Map:
 def get(entries: Map, key: Any) -> Any:
     """Return the value for `key`.
 
-    For a missing key, it returns `0`, `0.0` or `false` if the values are Ints, Floats or Bools, and
-    otherwise panics. `Map.find` and `Map.get_or` handle missing keys explicitly.
+    Panics if the key is missing. `Map.get_or` and `Map.find` handle a missing key.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Map.get(%{"a" => "x"}, "a")  # => "x"
     """
     return entries[key]
-
-
-def get_or_zero(entries: Map, key: Any, zero: Any) -> Any:
-    """Implement `Map.get` in generic code, which passes the zero of the value type.
-
-    A missing key panics if `zero` is None. It also panics for Decimals, whose zero is passed only
-    for sums.
-    """
-    value = entries.get(key, zero)
-    return get(entries, key) if value is None or value.__class__ is Decimal else value
 
 
 @mesh("Map.get_or", "(Map<K, V>, K, V) -> V")

@@ -26,14 +26,17 @@ __mesh_preemptible__ = True
 def to_string(value: Any) -> str:
     """Convert a value to a string, as string interpolation does.
 
-    Example: 5.0.to_string()  # => "5"
+    Example: 5.0.to_string()  # => "5.0"
     """
     return display(value)
 
 
 @mesh("Debug.inspect", "(T) -> String where T: Debug")
 def inspect(value: Any) -> str:
-    """Return the debug representation, which quotes a String and names a struct's fields.
+    """Return the debug representation, which names a struct's fields.
+
+    It quotes Strings at every depth, and escapes `"`, `\\`, LF, TAB, CR and NUL. An atom is quoted
+    only if it is the whole value. A Json is its text.
 
     Example: "hi".inspect()  # => "\\"hi\\""
     """

@@ -15,12 +15,11 @@ from meshrt.values.number import (
     divide,
     float_divide,
     float_remainder,
-    not_equal_float,
     remainder,
     wrap,
 )
 from meshrt.values.panic import Panic
-from meshrt.values.structural import at_least, equal
+from meshrt.values.structural import at_least
 lazy from meshrt.values.dictionaries import ClassDictionary, Dictionary
 
 __mesh_preemptible__ = True
@@ -113,11 +112,6 @@ def generic_negate(a: Any) -> Any:
 def generic_concatenate(a: Any, b: Any) -> Any:
     """Return `a <> b` for strings or lists."""
     return a + b if a.__class__ is str else a.concat(b)
-
-
-def generic_not_equal(a: Any, b: Any) -> bool:
-    """Return `a != b`, which is false if either operand is NaN."""
-    return not_equal_float(a, b) if a.__class__ is float else not equal(a, b)
 
 
 def generic_at_most(a: Any, b: Any) -> bool:

@@ -83,11 +83,6 @@ def float_remainder(a: float, b: float) -> float:
         return math.nan
 
 
-def not_equal_float(a: float, b: float) -> bool:
-    """Return `a != b` for Floats. The comparison is ordered, so it is false for NaN."""
-    return a < b or a > b
-
-
 def truncate(number: float) -> int:
     """Round towards zero. Raises Panic for NaN and for a number outside the range of Int."""
     if -9223372036854775808.0 <= number < 9223372036854775808.0:

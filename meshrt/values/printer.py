@@ -1,8 +1,8 @@
 """The unambiguous printer, for the REPL, crash reports, failed assertions and snapshots.
 
 It uses Mesh source syntax where there is one. Unlike `inspect`, whose output the language defines,
-it quotes and escapes strings at every depth, keeps the colon of an atom, and shows the content of
-bytes. The traversal uses an explicit stack, so it handles any depth.
+it escapes all control characters, keeps the colon of an atom, and shows the content of bytes.
+The traversal uses an explicit stack, so it handles any depth.
 """
 
 from itertools import chain, cycle

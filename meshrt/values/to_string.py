@@ -1,8 +1,9 @@
 """Conversion of values to strings: `display` for interpolation, and `inspect` for Debug.
 
 The method `mesh_tokens(value)` expands a composite value into a flat list of values to display in
-order. Punctuation is represented by strings, which display as themselves. The traversal uses an
-explicit stack, so it handles any depth.
+order. Punctuation is represented by strings, which display as themselves. The parts of the value
+are at the odd positions, where `inspect` quotes a String. The traversal uses an explicit stack, so
+it handles any depth.
 
 A class's `mesh_display(value)` takes precedence. It comes from a user's `impl Display`, or from a
 class outside this package, such as a pid.
@@ -139,17 +140,33 @@ def _needs_types(value: Any) -> bool:
 
 
 def inspect(value: Any) -> str:
-    """Return the Debug representation, which quotes a string and names a struct's fields."""
+    """Return the Debug representation, which quotes Strings and names a struct's fields.
+
+    An atom is quoted only if it is the whole value.
+    """
     cls = value.__class__
-    if cls is str:
-        return f'"{value}"'
+    if cls is str or cls is Atom:
+        return _quoted(display(value))
     layout = getattr(cls, "mesh_debug_layout", None)
     if layout is None:
-        return write([value], is_debug=True)
+        return write([value], is_debug=True, quotes=True)
     if cls.mesh_inspect is not None:
         text: str = cls.mesh_inspect(value)
         return text
-    return write(value.mesh_lay_out(layout), is_debug=True)
+    return write(_with_quotes(value.mesh_lay_out(layout)), is_debug=True, quotes=True)
+
+
+def _quoted(text: str) -> str:
+    text = text.replace("\\", "\\\\").replace('"', '\\"')
+    if not text.isprintable():
+        for char, escape in (("\n", "\\n"), ("\t", "\\t"), ("\r", "\\r"), ("\0", "\\0")):
+            text = text.replace(char, escape)
+    return f'"{text}"'
+
+
+def _with_quotes(tokens: list[Any]) -> list[Any]:
+    tokens[1::2] = [_quoted(part) if part.__class__ is str else part for part in tokens[1::2]]
+    return tokens
 
 
 def write(
@@ -157,9 +174,13 @@ def write(
     *,
     is_debug: bool = False,
     is_error: bool = False,
+    quotes: bool = False,
     leaves: dict[type, Callable[[Any], str]] = _LEAF_TEXT,
 ) -> str:
-    """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display."""
+    """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display.
+
+    With `quotes`, the Strings inside composite values are quoted. `leaves` formats the scalars.
+    """
     out: list[str] = []
     stack = tokens[::-1]
     while stack:
@@ -183,11 +204,12 @@ def write(
             continue
         tokens_of = getattr(cls, "mesh_tokens", None)
         if tokens_of is not None:
-            stack.extend(reversed(tokens_of(value)))
+            tokens = (getattr(cls, "mesh_quotable", tokens_of) if quotes else tokens_of)(value)
         elif cls is tuple:
-            stack.extend(reversed(separated_tokens("(", value, ")")))
+            tokens = separated_tokens("(", value, ")")
         else:
-            out.append(_opaque_text(value))
+            tokens = [_opaque_text(value)]
+        stack.extend(reversed(_with_quotes(tokens) if quotes else tokens))
     return "".join(out)
 
 
@@ -202,11 +224,9 @@ def _opaque_text(value: Any) -> str:
 
 def separated_tokens(opening: str, values: Any, closing: str) -> list[Any]:
     """Return the tokens for comma-separated `values` between `opening` and `closing`."""
+    if not values:
+        return [opening + closing]
     tokens: list[Any] = [", "] * (2 * len(values) + 1)
     tokens[1::2] = values
-    tokens[0] = opening
-    if values:
-        tokens[-1] = closing
-    else:
-        tokens.append(closing)
+    tokens[0], tokens[-1] = opening, closing
     return tokens

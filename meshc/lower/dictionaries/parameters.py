@@ -5,7 +5,7 @@ without types, and other callers omit the trailing arguments that equal it:
 
 * An interface has its `ClassDictionary`. A built-in trait has None, for the runtime's own version.
 * The default encoder is `json_value`, which dispatches on the value's class.
-* The default zero is None, which causes `Map.get` to panic on a missing key.
+* The default zero is None, with which an empty sum is the Int 0.
 * The default decoder panics.
 """
 
@@ -167,7 +167,7 @@ def has_evidence(f: Lowerer, needed: Dictionary) -> bool:
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
-    """Return the zero value of Int, Float, Bool, Decimal or a type parameter, otherwise None."""
+    """Return the zero value of Int, Float, Decimal or a type parameter, otherwise None."""
     if isinstance(type_, TVar) and type_ in f.dictionary_scope.zeros:
         return f.py.name(f.dictionary_scope.zeros[type_])
     if not isinstance(type_, TCon) or type_.module is not None:

@@ -16,7 +16,7 @@ from meshc.lower.dictionaries.parameters import (
     is_default,
     parameter_for,
 )
-from meshc.lower.dictionaries.zero_values import by_result_type, by_result_value
+from meshc.lower.dictionaries.result_types import by_result_type, by_result_value
 from meshc.lower.foreign.messages import scope_for_callee, sender_value
 from meshc.lower.held_effects import releasing_name
 from meshc.lower.json.decoders import static_value

@@ -4,13 +4,12 @@ import ast
 
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
     call_function,
     struct_class,
     typed_operand,
 )
-from meshc.lower.dictionaries.zero_values import map_get
+from meshc.lower.dictionaries.result_types import map_get
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.pyast.facts import CONSTRUCTOR
 from meshc.lower.pyast.names import slot_name
@@ -131,8 +130,7 @@ def index(f: Lowerer, node: tree.Index, out: Statements) -> ast.expr:
     if isinstance(type_, TCon) and type_.built_in == "Map":
         return map_get(f, values, f.type_of(node), type_.args[1])
     if isinstance(type_, TVar):
-        missing = zero(f, f.type_of(node)) or f.py.constant(None)
-        return f.py.call(f.runtime("meshrt.std.indexing", "get_indexed"), [*values, missing])
+        return f.py.call(f.runtime("meshrt.std.indexing", "get_indexed"), values)
     get = f.module.names.import_name("meshrt.std.list", "get", "List_get")
     return f.py.call(get, values)
 

@@ -45,7 +45,7 @@ _PYTHON_ORDER = {name for name in _PYTHON_EQUAL if "Ord" in LIBRARY_TYPES[name].
 }
 
 # The functions in `meshrt.values.generic_operators` that compare values of a type parameter.
-_GENERIC_COMPARISON = {"!=": "not_equal", "<=": "at_most", ">=": "at_least"}
+_GENERIC_COMPARISON = {"<=": "at_most", ">=": "at_least"}
 
 
 def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
@@ -180,8 +180,6 @@ def _comparison(
     if f.module.is_enabled("typed-operations") and (typed := _native(f, op, left, right, kind)):
         return typed
     if op in _EQUALITY:
-        if kind == "Float" and op == "!=":
-            return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
         if kind in _PYTHON_EQUAL:
             return py.compare(left, op, right)
         same = f.inspecting_call("equal", [left, right], kind)

@@ -3,10 +3,11 @@
 from meshc.types.constraints.dynamic_dispatch import passed_function
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, LibraryRef
-from meshc.types.terms.term import TCon, Type, built_in_name, prune
+from meshc.types.terms.term import DEBUG_TEXT, TCon, Type, built_in_name, prune
 from meshrt.library.functions import LibraryFunction
 
 NAME = "default"
+INSPECTING = ("Debug", DEBUG_TEXT)
 
 
 def _constructor(type_: str, module: str, name: str) -> LibraryFunction:
@@ -48,11 +49,18 @@ def built_in_default(type_: Type) -> LibraryRef | None:
     return LibraryRef(function) if function is not None else None
 
 
+def inspects_json(dictionary: Dictionary) -> bool:
+    """Return whether a dictionary must keep `inspect` from quoting a Json, whose class is `str`."""
+    return dictionary.trait in INSPECTING and built_in_name(dictionary.type) == "Json"
+
+
 def built_in_methods(dictionary: Dictionary) -> dict[str, LibraryRef]:
     """Return the library functions for a dictionary whose type has no impl."""
     type_ = dictionary.type
     if dictionary.trait == "Default" and (function := built_in_default(type_)):
         return {NAME: function}
+    if inspects_json(dictionary):
+        return {"inspect": LibraryRef(_FUNCTIONS[_IDENTITY])}
     if dictionary.trait == "SqlValue":
         return {"value": LibraryRef(_SQL_INSTANT if built_in_name(type_) == "DateTime" else _SQL)}
     if isinstance(ref := dictionary.method, DynamicMethodRef):

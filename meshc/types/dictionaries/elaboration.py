@@ -37,7 +37,7 @@ from meshc.types.constraints.traits import (
     require_bounds_of,
     text_impls,
 )
-from meshc.types.dictionaries.built_in_defaults import built_in_methods
+from meshc.types.dictionaries.built_in_defaults import INSPECTING, built_in_methods, inspects_json
 from meshc.types.dictionaries.passing import parameters, parameters_of
 from meshc.types.environment.builtin_traits import (
     EVIDENCE,
@@ -152,9 +152,9 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     if trait == STARTED and built_in_name(type_) != "Pid":
         return
     impls = _impls(cx, dictionary, span)
-    if not impls and trait in STRUCTURAL:
-        _resolve_structure(cx, _limited(cx, dictionary), span)
-    if not impls and trait in OPTIONAL_TRAITS and trait != METHOD:
+    if not impls and trait in OPTIONAL_TRAITS and trait != METHOD and not inspects_json(dictionary):
+        if trait in STRUCTURAL:
+            _resolve_structure(cx, _limited(cx, dictionary), span)
         return
     if _is_too_large(dictionary):
         raise TypeTooLarge
@@ -278,7 +278,9 @@ def _resolve_structure(cx: Context, root: Dictionary, span: Span) -> None:
         type_ = dictionary.type
         if dictionary in instances:
             continue
-        if isinstance(type_, TVar) or dictionary in resolved or _impls(cx, dictionary, span):
+        is_json = root.trait in INSPECTING and inspects_json(dictionary)
+        is_leaf = is_json or isinstance(type_, TVar)
+        if is_leaf or dictionary in resolved or _impls(cx, dictionary, span):
             if dictionary not in resolved:
                 _resolve(cx, dictionary, span)
             leaf = resolved.get(dictionary)

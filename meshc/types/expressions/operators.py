@@ -9,6 +9,7 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
+from meshc.types.expressions.map_arithmetic import check_lookups
 from meshc.types.expressions.reserved_names import calls_not
 from meshc.types.resolution.operators import OPERATOR_TRAITS, note_operator, outcome
 from meshc.types.terms.never import as_component
@@ -108,6 +109,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     trait = _TRAITS[op]
     note_operator(cx, node, trait)
     if op in ARITHMETIC:
+        check_lookups(cx, node, left)
         return outcome(cx, trait, left, _error_span(node))
     fulfilled = require(cx, left, trait, _error_span(node))
     if op not in _SAME_TYPE:

@@ -228,10 +228,10 @@ SENT = "<sent>"
 """Pseudo-trait on the type of a message, which Python code may read. Every type satisfies it."""
 
 ZERO = "<zero>"
-"""Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
+"""Pseudo-trait on the result type of a sum, and of a lookup in a map.
 
-Every type satisfies it. It only signals to the callers of a generic function that the function may
-need the zero value of Int, Float or Bool.
+Every type satisfies it. It makes the callers of a generic function pass the zero of a number type.
+A lookup ignores the zero, but the stored digests of code cover the dictionaries of each call.
 """
 
 SUM = "<sum>"

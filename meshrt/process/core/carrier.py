@@ -40,7 +40,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES
 from meshrt.process.core.unwinding import throw
-from meshrt.system.crash.report import check_end, crash_site, report
+from meshrt.system.crash.report import check_end, crash_site, exit_status, report
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.core.process import Process
@@ -152,8 +152,9 @@ class Carrier:
                     # The process was about to be stopped too, and has no state to save.
                     reason = PROGRAM_END
                 else:
-                    limited = process is not scheduler.main
-                    reason = error(report(failure, limited=limited), crash_site(failure))
+                    if is_main := process is scheduler.main:
+                        scheduler.main_status = exit_status(failure)
+                    reason = error(report(failure, limited=not is_main), crash_site(failure))
             # Drop references to the old process's data before the carrier is pooled.
             self.step = process.step = self.done
             del entry, arguments

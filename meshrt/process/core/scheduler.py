@@ -127,6 +127,7 @@ class Scheduler:
         worker: The greenlet that steps processes.
         idle: Greenlets that can replace the worker.
         main_greenlet: The greenlet of Trio's loop.
+        main_status: The exit status once `main` has panicked or returned `Err`, and 0 before.
         starting: The number of processes whose Trio task has not started yet.
         operations: The number of pending Trio operations of processes.
         at_breakpoint: The number of processes at a breakpoint.
@@ -153,6 +154,7 @@ class Scheduler:
         "last_hooks",
         "main",
         "main_greenlet",
+        "main_status",
         "nursery",
         "operations",
         "overrun",
@@ -200,6 +202,7 @@ class Scheduler:
         self.publishing = False
         self.overrun: Pid | None = None
         self.main = None
+        self.main_status = 0
         self.thread = threading.get_ident()
         self.token: trio.lowlevel.TrioToken | None = None
         self.starting = 0

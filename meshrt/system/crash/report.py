@@ -34,6 +34,9 @@ lazy from meshrt.system.crash.portable_exceptions import MAX_FRAMES, Chain, from
 lazy from meshrt.system.crash.python_traceback import python_traceback
 lazy from meshrt.system.log import CONTEXT
 
+CRASHED: Final = 101
+"""The exit status after a crash of `main`. As in Rust, it differs from that of an error."""
+
 EXAMINE: list[Callable[[BaseException], object]] = []
 """Hooks that are called with each reported failure, such as the post-mortem debugger."""
 
@@ -163,6 +166,11 @@ def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
     """Raise `UnhandledErr` if the exit value of a process is an `Err`."""
     if value.__class__ is Err:
         raise UnhandledErr(error_text(value._0), code, of_main)
+
+
+def exit_status(failure: BaseException) -> int:
+    """Return the exit status of a program whose `main` has failed: 1 for an `Err`, or `CRASHED`."""
+    return 1 if isinstance(failure, UnhandledErr) else CRASHED
 
 
 @preemptible_in_callback

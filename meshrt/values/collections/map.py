@@ -22,7 +22,7 @@ class KeyNotFound(Panic, KeyError):
     @staticmethod
     @preemptible_in_callback
     def of(key: object) -> KeyNotFound:
-        return KeyNotFound(f"Map.get: key not found: {error_text(key)}")
+        return KeyNotFound(f"Map.get: key not found: {error_text(key)} (`get_or` takes a default)")
 
 
 class Map(PersistentDict):

@@ -4,7 +4,6 @@ from typing import Any
 
 from meshrt.values.adt import Struct
 from meshrt.values.panic import Panic
-from meshrt.values.to_string import inspect
 
 _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
@@ -33,7 +32,7 @@ def has_text(name: str, text: str) -> bool:
 
 def show_typed_name(value: Any) -> str:
     """Format a struct with a `text` and a printed `type`, as in `Group<Int>("prices")`."""
-    return f"{value.mesh_name}<{value.type}>({inspect(value.text)})"
+    return f'{value.mesh_name}<{value.type}>("{value.text}")'
 
 
 class Name(Struct):

@@ -4,13 +4,12 @@ lazy from typing import ClassVar
 
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.structs.typed_names import show_typed_name
-from meshrt.values.to_string import inspect
 
 _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
 
 def _show_run(run: Run) -> str:
-    return f"Run<{run.type}>({run.workflow}, {inspect(run.id)})"
+    return f'Run<{run.type}>({run.workflow}, "{run.id}")'
 
 
 class Run(Struct):

@@ -13,7 +13,6 @@ from meshrt.values import (
     divide,
     float_divide,
     float_remainder,
-    not_equal_float,
     remainder,
     truncate,
     wrap,
@@ -88,13 +87,6 @@ def test_float_remainder() -> None:
     assert math.isnan(float_remainder(1.0, 0.0))
     assert math.isnan(float_remainder(math.inf, 2.0))
     assert math.isnan(float_remainder(math.nan, 2.0))
-
-
-def test_float_not_equal_is_false_for_nan() -> None:
-    assert not_equal_float(1.0, 2.0)
-    assert not not_equal_float(1.0, 1.0)
-    assert not not_equal_float(math.nan, 1.0)
-    assert not not_equal_float(math.nan, math.nan)
 
 
 @pytest.mark.parametrize(

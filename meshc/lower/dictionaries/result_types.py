@@ -1,8 +1,7 @@
-"""Standard library functions that may return the zero value of a type.
+"""Standard library calls whose code depends on their static result type.
 
-These are `Map.get` with a missing key and the sum of an empty collection. The static result type
-determines the zero. A generic function receives it from its callers
-(`meshc.lower.dictionaries.parameters`).
+The sum of an empty collection is the zero of that type, which a generic function receives from its
+callers (`meshc.lower.dictionaries.parameters`). `Map.get` checks a value of type Any against it.
 """
 
 import ast
@@ -12,7 +11,7 @@ from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.stdlib_inliner import python_list
 from meshc.syntax import tree
 from meshc.types.constraints.preload_columns import ANY, shape
-from meshc.types.constraints.traits import RETURNS_ZERO
+from meshc.types.constraints.traits import SUMS
 from meshc.types.terms.term import TFun, Type
 
 
@@ -25,13 +24,13 @@ def by_result_type(
     """
     if name == "Map.get":
         return map_get(f, values, type_, function.result if isinstance(function, TFun) else None)
-    return _sum(f, values, type_) if name in RETURNS_ZERO else None
+    return _sum(f, values, type_) if name in SUMS else None
 
 
 def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
     """Apply `by_result_type` to a function that is used as a value."""
     type_ = f.type_of(node)
-    if name not in RETURNS_ZERO or not isinstance(type_, TFun):
+    if name not in SUMS or not isinstance(type_, TFun):
         return None
     names = [f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
     values = [f.py.name(parameter) for parameter in names]
@@ -43,33 +42,14 @@ def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
 def map_get(
     f: Lowerer, values: list[ast.expr], type_: Type | None, declared: Type | None = None
 ) -> ast.expr:
-    """Lower `Map.get`.
-
-    A missing key returns zero or false if the value type is Int, Float or Bool, because existing
-    programs rely on that. Otherwise it panics. If the `declared` value type is Any, the value is
-    checked against `type_` at run time.
-    """
+    """Lower `Map.get`. If the `declared` value type is Any, check the value against `type_`."""
     expected = shape(type_) if declared == ANY else None
     if expected is not None and expected != ("Any",):
         get = f.module.names.import_name(
             "meshrt.sql.row_decoding", "loaded_column", "Map_get_column"
         )
         return f.py.call(get, [*values, f.py.tuple_([f.py.constant(part) for part in expected])])
-    missing = zero(f, type_)
-    if isinstance(missing, ast.Call):
-        missing = None
-    if isinstance(missing, ast.Constant):
-        entries, key = values
-        return f.tag_native_keys(f.py.operation(entries, "get", [key, missing]))
-    if missing is None:
-        return f.tag_native_keys(f.py.entry(*values))
-    return get_or_zero(f, values, missing)
-
-
-def get_or_zero(f: Lowerer, values: list[ast.expr], missing: ast.expr) -> ast.expr:
-    """Return a call to `Map.get` for the zero `missing`, which may be None at run time."""
-    get = f.module.names.import_name("meshrt.std.map", "get_or_zero", "Map_get_or_zero")
-    return f.py.call(get, [*values, missing])
+    return f.tag_native_keys(f.py.entry(*values))
 
 
 def _sum(f: Lowerer, values: list[ast.expr], type_: Type | None) -> ast.expr | None:

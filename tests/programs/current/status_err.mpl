@@ -1,0 +1,4 @@
+fn main() -> Result<(), String> do
+  println("before")
+  Err("no")
+end

@@ -1,0 +1,4 @@
+let prices = %{"tea" => 3}
+
+println("before")
+println("${prices["coffe"]}")
