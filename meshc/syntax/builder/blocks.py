@@ -249,7 +249,7 @@ def _receive(cx: TreeBuilder, n: Node) -> Expr:
     timeout: Expr | None = None
     body: Block | None = None
     if after.children:
-        _, milliseconds, timeout_body = after.children[0].children
+        _, milliseconds, timeout_body, _ = after.children[0].children
         timeout, body = build_timeout(cx, milliseconds), _body(cx, timeout_body)
     return Receive(cx.span(n), build_arms(cx, arms), timeout, body)
 

@@ -309,7 +309,7 @@ def _arm_hint(p: _ErrorContext) -> str | None:
     if p.actual_kind in _ARROWS and p.expects(")"):
         return "a closure is written `fn x -> … end`"
     if p.actual_kind in _ARROWS and p.complete:
-        return "start each arm on a new line"
+        return "start each arm on a new line, or after a `;`"
     if p.actual_kind == _COMMA and p.expects("->"):
         if p.before == _C[")"] and p.line_has("fn"):
             return "put parentheses around all the parameters: `fn((a, b), c) -> …`"
@@ -348,8 +348,6 @@ def _expression_hint(p: _ErrorContext) -> str | None:
         return "there is no `|` operator" if p.complete else "variants are separated by newlines"
     if p.actual_kind in (_COMMA, _SEMI) and _NL in p.expected.kinds and not p.complete:
         return "members are separated by newlines"
-    if p.actual_kind == _SEMI and p.complete:
-        return "arms are separated by newlines"
     is_tuple = p.expects_class("an expression") and p.at > p.start
     if p.name == "{" and p.is_in_json():
         return "a nested object is also written `json { … }`"

@@ -242,6 +242,12 @@ def _receive(cx: Formatter, n: Node) -> Part:
     return _arms(cx, cx.join_with_spacing(head, "___"), [*arms.children, *after.children], end)
 
 
+@rule("after")
+def _after(cx: Formatter, n: Node) -> Part:
+    *parts, _separators = n.children
+    return cx.join_with_spacing(parts, "___")
+
+
 def _arms(cx: Formatter, head: Part, arms: Sequence[Node], end: Node) -> Part:
     """Lay out `head`, the indented arms, and `end`."""
     inside = format_body(cx, arms, end.start, never, between=HARD)

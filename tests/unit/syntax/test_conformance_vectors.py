@@ -87,7 +87,6 @@ REJECTED = [
     "[1 2]",
     "if a do 1 else if b do 2 end end",
     "if f(g() do 1 end) do 2 end",
-    "case x do⏎ 1 -> 2; _ -> 3⏎end",
     "case x do Err(e) -> let a = e end",
     "case x do -1 -> 2 - 3 -> 4 end",
     "case x do 1|2 -> 3 end",

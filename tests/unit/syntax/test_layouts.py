@@ -191,7 +191,6 @@ REJECTED = [
     "module Adder do⏎ fn x -> x + 1 end⏎end",
     "Jar⏎{ lid: 1 }",
     "f(a⏎ b)",
-    "case x do⏎ 1 -> 2; _ -> 3⏎end",
     "struct S do⏎ a :: Int; b :: Int⏎end",
     "case x do 1 -> 2 - 3 -> 4 end",
     "[1⏎ 2]",
