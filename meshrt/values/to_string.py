@@ -97,7 +97,8 @@ def display(value: Any) -> str:
 
 def stored_text(value: Any) -> str:
     """Like `display`, for an id or a column, where a Float has its `positional_text`."""
-    return write([value], leaves=_STORED_LEAF_TEXT)
+    # An `SqlString` must keep its class.
+    return value if isinstance(value, str) else write([value], leaves=_STORED_LEAF_TEXT)
 
 
 NEEDS_TYPES: set[type] = set()
