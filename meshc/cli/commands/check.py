@@ -22,6 +22,7 @@ lazy from meshc.build.pipeline import CompilationFailed
 lazy from meshc.cli.file_watcher import WAITING, FileWatcher
 lazy from meshc.cli.preloading import COMPILER, preload, stop_collecting
 lazy from meshc.diagnostics.diagnostic import Diagnostic
+lazy from meshc.modules.omitted_subsystems import alone_if_omitted
 lazy from meshc.syntax.soft_keywords import is_test_file
 lazy from meshc.tools.ide.call_deadlocks import call_cycle_hints
 lazy from meshc.tools.ide.message_flow import lost_messages
@@ -119,7 +120,7 @@ def _findings(
             ]
     if python and not any(finding.severity == "error" for finding in diagnostics):
         diagnostics += check_signatures([analysis.typed for analysis in analyses.values()], inputs)
-    return diagnostics, workspace.missing_main() if needs_main else None
+    return alone_if_omitted(diagnostics), workspace.missing_main() if needs_main else None
 
 
 def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] | None:

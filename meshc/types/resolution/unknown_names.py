@@ -52,7 +52,7 @@ def report_undefined(cx: Context, env: Env, node: tree.Name) -> None:
     if may_be_unresolved(cx, name) or line in cx.typo_lines:
         cx.errors += 1
         return
-    keyword = _meant_as_keyword(cx, node)
+    keyword = _meant_as_keyword(cx, node) if cx.explains_errors else None
     if keyword is not None or (name[0].isupper() and _PATH.match(cx.source.text, node.span.end)):
         cx.typo_lines.add(line)
     cx.error(
