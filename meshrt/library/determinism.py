@@ -31,11 +31,15 @@ _DETERMINISTIC: Final = {
     "": "compare filter head map panic reduce tail",
     "Add": "add",
     "Base64": "decode decode_url encode encode_url",
-    "Bytes": """at concat empty from_base64 from_hex from_list from_utf8 gunzip gzip length slice
-        to_base64 to_hex to_list to_string to_utf8""",
+    "Bytes": """at concat empty from_base58 from_base64 from_hex from_list from_utf8 get gunzip gzip
+        length read_u16_be read_u16_le read_u32_be read_u32_le read_u64_be read_u64_le read_uint_le
+        repeat secure_equals slice to_base58 to_base64 to_hex to_list to_string to_utf8 write_u16_be
+        write_u32_be write_u64_be write_uint_le""",
     "Changeset": """cast cast_with_types changes errors get_change get_error valid validate_format
         validate_inclusion validate_length validate_number validate_required""",
-    "Crypto": "hmac_sha256 hmac_sha512 secure_compare sha256 sha512 verify_password",
+    "Checked": "abs add div mul mul_div rescale sub",
+    "Crypto": """hmac_sha256 hmac_sha512 secure_compare sha256 sha256_hex sha512 sha512_hex
+        verify_password""",
     "Csv": "encode parse rows",
     "DateTime": """add add_months day diff format from_iso8601 from_unix_ms from_unix_secs hour
         is_after is_before minute month new offset parse second to_iso8601 to_unix_ms to_unix_secs
@@ -44,24 +48,28 @@ _DETERMINISTIC: Final = {
     "Decimal": "div format from round to_float to_int",
     "Display": "to_string",
     "Div": "div",
+    "Duration": "millis seconds",
     "Eq": "eq",
     "Expr": """add alias call case case_when coalesce column div eq excluded fn_call gt gte label lt
         lte mul neq null sub value""",
     "Float": "format from round to_int to_string",
     "Group": "of",
+    "Gzip": "decode encode",
     "Hash": "hash",
     "Hex": "decode encode",
     "Html": "escape",
     "Int": """bit_and bit_not bit_or bit_xor format from_base modulo pow shift_left shift_right
         to_base to_float to_string""",
-    "Iter": """all any chunk collect count enumerate filter find flat_map from iterate map reduce
-        skip sum take take_while zip""",
+    "Iter": """all any chunk collect count enumerate filter find flat_map from iterate map next
+        reduce skip sum take take_while zip""",
     "Iterable": "iter",
     "Iterator": "next",
-    "Json": """decode encode encode_bool encode_int encode_list encode_map encode_string find get
-        get_nested parse pretty""",
-    "JSON": """decode encode encode_bool encode_int encode_list encode_map encode_string find get
-        get_nested parse pretty""",
+    **dict.fromkeys(
+        ("Json", "JSON"),
+        """array_get array_length as_bool as_float as_int as_string decode encode encode_bool
+        encode_int encode_list encode_map encode_string find get get_nested is_null is_string
+        object_get parse pretty""",
+    ),
     "List": """all any append at chunk collect concat contains count dedup drop drop_while enumerate
         filter filter_map find find_index find_map flat_map flatten frequencies get group_by head
         index_of is_empty join last length map max max_by min min_by new nth partition prepend
@@ -72,6 +80,7 @@ _DETERMINISTIC: Final = {
     "Math": """abs acos asin atan atan2 ceil clamp cos e exp floor log log10 log2 max min pi pow
         round sin sqrt tan""",
     "Mod": "mod",
+    "Monotonic": "elapsed",
     "Mul": "mul",
     "Name": "of",
     "Neg": "neg",
@@ -87,6 +96,7 @@ _DETERMINISTIC: Final = {
         select_max select_min select_raw select_sum where where_between where_expr where_in
         where_not_in where_not_null where_null where_op where_or where_raw where_sub""",
     "Queue": "is_empty new peek pop push size try_pop",
+    "Random": "next_int next_unit_ppm",
     "Range": "filter is_empty length map new step to_list",
     "Regex": "captures captures_all compile escape find_all is_match replace replace_with split",
     "Result": "all and_then expect is_err is_ok map map_err ok or_else unwrap unwrap_or",
@@ -101,6 +111,9 @@ _DETERMINISTIC: Final = {
         to_float to_int to_lower to_upper trim trim_end trim_start words""",
     "Sub": "sub",
     "Tuple": "first nth second size",
+    **dict.fromkeys(
+        ("U64", "U128", "I128"), "add compare divide multiply parse subtract to_int to_string"
+    ),
     "Url": "decode decode_query encode encode_query parse",
     "Workflow": "handle",
 }

@@ -10,7 +10,7 @@ PORTABLE_MODULES = frozenset(
         *("Display", "Div", "Env", "Eq", "File", "Float", "Hash", "Hex", "Int", "Iter", "Iterable"),
         *("Iterator", "JSON", "Json", "List", "Map", "Math", "Mod", "Mul", "Neg", "Not", "Option"),
         *("Ord", "Path", "Queue", "Random", "Range", "Regex", "Result", "Set", "String", "Sub"),
-        *("Html", "Sql", "Tuple", "Url"),
+        *("Html", "Sql", "Tuple", "Url", "Checked", "Duration", "Gzip", "I128", "U128", "U64"),
     }
 )
 

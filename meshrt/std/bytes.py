@@ -3,11 +3,12 @@
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
 lazy from zlib import compressobj, decompressobj, error
 
-from meshrt.library.functions import mesh
+from meshrt.library.functions import mesh, parks
 from meshrt.system.decoding import decode_text
 from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 from meshrt.values.collections.chunked import list_in_chunks
+lazy from meshrt.values.structs.bytes_error import BytesError
 
 type Data = str | bytes
 
@@ -19,12 +20,15 @@ _INLINE_COMPRESS_LIMIT = 50_000
 _INLINE_DECOMPRESS_LIMIT = 1000
 
 INVALID_UTF8 = "invalid utf-8"
+OUT_OF_BOUNDS = "byte index out of bounds"
 
 _GZIP = 31
 _INVALID_GZIP = "invalid gzip data"
 
 # The default limit for decompressed data. Without one, 16 MiB of input can expand to 16 GiB.
 _MAX_UNPACKED = 256 << 20
+
+_MAX_REPEATED = 256 << 20
 
 # zlib copies the input that follows a gzip member. With large chunks, a file of many members would
 # take quadratic time.
@@ -67,6 +71,21 @@ def empty() -> bytes:
     return b""
 
 
+@mesh("Bytes.repeat", "(Int, Int) -> Result<Bytes, BytesError>")
+def repeat(byte: int, count: int) -> Variant:
+    """Return `count` copies of a byte.
+
+    Returns `Err` unless `byte` is from 0 to 255, and `count` is from 0 to 268,435,456 (256 MiB).
+
+    Example: Bytes.repeat(255, 3).map(Bytes.to_hex)  # => Ok("ffffff")
+    """
+    if not 0 <= byte < 256:
+        return Err(BytesError(f"{byte} is not a byte (0 to 255)"))
+    if not 0 <= count <= _MAX_REPEATED:
+        return Err(BytesError(f"the count {count} is not from 0 to {_MAX_REPEATED}"))
+    return Ok(byte.to_bytes() * count)
+
+
 @mesh("Bytes.length", "(Bytes) -> Int")
 def length(data: bytes) -> int:
     """Return the number of bytes.
@@ -83,6 +102,15 @@ def at(data: bytes, index: int) -> Variant:
     Example: String.to_bytes("ab").at(1)  # => Some(98)
     """
     return Some(data[index]) if 0 <= index < len(data) else NONE
+
+
+@mesh("Bytes.get", "(Bytes, Int) -> Result<Int, String>")
+def get(data: bytes, index: int) -> Variant:
+    """Return a byte like `Bytes.at`, but `Err` if the index is out of bounds.
+
+    Example: Bytes.get(Bytes.empty(), 0)  # => Err("byte index out of bounds")
+    """
+    return Ok(data[index]) if 0 <= index < len(data) else Err(OUT_OF_BOUNDS)
 
 
 @mesh("Bytes.slice", "(Bytes, Int, Int) -> Bytes")
@@ -201,20 +229,29 @@ def gunzip_at_most(data: bytes, limit: int) -> Variant:
     Example: Bytes.gunzip(Bytes.gzip(String.to_bytes("mesh")), 3)
              # => Err("gzip data expands to more than 3 bytes")
     """
-    quick = len(data) < _INLINE_DECOMPRESS_LIMIT
-    result: Variant = _unpack(data, limit) if quick else OFFLOAD.call(_unpack, data, limit)
+    # Tape archives are padded with zeros after a member.
+    return decompress(data, limit, padding=b"\0")
+
+
+@parks
+def decompress(data: bytes, limit: int, padding: bytes) -> Variant:
+    """Return the `Result` of decompressing all members of a gzip file, up to `limit` bytes.
+
+    `padding` has the bytes that are skipped after a member.
+    """
+    if len(data) < _INLINE_DECOMPRESS_LIMIT:
+        return _unpack(data, limit, padding)
+    result: Variant = OFFLOAD.call(_unpack, data, limit, padding)
     return result
 
 
-def _unpack(data: bytes, limit: int) -> Variant:
-    """Return the `Result` of decompressing all members of a gzip file."""
+def _unpack(data: bytes, limit: int, padding: bytes) -> Variant:
     pieces: list[bytes] = []
     size = 0
     unpacker = decompressobj(_GZIP)
     for at in range(0, len(data), _INPUT_CHUNK):
         rest = data[at : at + _INPUT_CHUNK]
-        # Tape archives are padded with zeros after a member.
-        while rest := rest.lstrip(b"\0") if unpacker.eof else rest:
+        while rest := rest.lstrip(padding) if unpacker.eof else rest:
             if unpacker.eof:
                 unpacker = decompressobj(_GZIP)
             try:

@@ -54,6 +54,24 @@ def sha512(data: Data) -> str:
     return hashlib.sha512(bytes_of(data)).hexdigest()
 
 
+@mesh("Crypto.sha256_hex", "(Bytes) -> String")
+def sha256_hex(data: bytes) -> str:
+    """Return the SHA-256 digest in lower-case hexadecimal, like `Crypto.sha256`.
+
+    Example: Crypto.sha256_hex(Bytes.from_utf8("mesh")).slice(0, 8)  # => "d30ca7a7"
+    """
+    return sha256(data)
+
+
+@mesh("Crypto.sha512_hex", "(Bytes) -> String")
+def sha512_hex(data: bytes) -> str:
+    """Return the SHA-512 digest in lower-case hexadecimal, like `Crypto.sha512`.
+
+    Example: Crypto.sha512_hex(Bytes.empty()).slice(0, 8)  # => "cf83e135"
+    """
+    return sha512(data)
+
+
 @mesh("Crypto.hmac_sha256", "(K, M) -> String where K: Data, M: Data")
 def hmac_sha256(key: Data, message: Data) -> str:
     """Return the HMAC-SHA-256 (RFC 2104) of a message, in hexadecimal.
@@ -81,6 +99,15 @@ def secure_compare(a: Data, b: Data) -> bool:
     Example: Crypto.secure_compare("secret", "secret")  # => true
     """
     return hmac.compare_digest(bytes_of(a), bytes_of(b))
+
+
+@mesh("Bytes.secure_equals", "(Bytes, Bytes) -> Bool")
+def secure_equals(a: bytes, b: bytes) -> bool:
+    """Compare two values for equality in constant time, like `Crypto.secure_compare`.
+
+    Example: Bytes.secure_equals(Bytes.from_utf8("a"), Bytes.from_utf8("b"))  # => false
+    """
+    return secure_compare(a, b)
 
 
 @mesh("Crypto.uuid4", "() -> String")

@@ -21,6 +21,7 @@ from meshrt.system.os_strings import from_os, to_os, with_slashes
 from meshrt.values import Err, List, Panic, Variant
 from meshrt.values.byte_order_mark import without_mark
 from meshrt.values.collections.iter import Iter
+lazy from meshrt.system.disk_sync import sync, sync_name
 lazy from meshrt.system.line_reader import LineReader, read_lines
 
 __mesh_preemptible__ = True
@@ -290,6 +291,9 @@ def _delete_all(path: str) -> None:
 def rename(path: str, target: str) -> Variant:
     """Rename or move a file or directory, replacing any existing file at `target`.
 
+    It then flushes the target's directory to the disk. To make the contents durable too, call
+    `File.sync` first.
+
     Example: File.rename("notes.txt", "notes.old")?
     """
     return attempt(_rename, path, target)
@@ -304,6 +308,18 @@ def _rename(path: str, target: str) -> None:
             raise
         # The target is on another file system, so the data must be copied.
         move(path, target)
+    sync_name(target)
+
+
+@mesh("File.sync", "(String) -> Result<(), String>", parks=True)
+def sync_to_disk(path: str) -> Variant:
+    """Flush a file or a directory to the disk, so that its contents survive a power failure.
+
+    Returns `Err` for a missing path.
+
+    Example: File.sync("notes.txt")?
+    """
+    return attempt(lambda: sync(to_os(path)))
 
 
 @mesh("File.copy", "(String, String) -> Result<(), String>", parks=True)

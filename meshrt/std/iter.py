@@ -42,6 +42,7 @@ def iter_of(source: Any) -> Iter:
     return from_items(source)
 
 
+@mesh("Iter.next", "(Iter<T>) -> Option<T>")
 @mesh("Iterator.next", "(C) -> Option<T> where C: Iterable<T>")
 def next_of(source: Any) -> Variant:
     """Advance an iterator and return its next element, or `None` if it is exhausted.

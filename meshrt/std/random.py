@@ -2,6 +2,8 @@
 
 Use `Crypto` for secure random data. A process that calls `Random.seed` gets its own generator, so
 other processes do not affect its sequence. All other processes share one generator.
+
+`Random.next_int` is a separate, pure generator, whose state the caller passes along.
 """
 
 import os
@@ -10,9 +12,14 @@ from _random import Random
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
-from meshrt.values import NONE, List, Panic, Range, Some, Variant
+from meshrt.values import NONE, List, Panic, Range, Some, Variant, wrap
 
 __mesh_preemptible__ = True
+
+# The constants of xorshift64*. The state 0 would never change, so another one replaces it.
+_MASK = 2**64 - 1
+_MULTIPLIER = 2685821657736338717
+_STATE_FOR_ZERO = 0x9E3779B97F4A7C15
 
 _shared = Random()
 # Without reseeding, a forked OS process would repeat its parent's sequence.
@@ -88,9 +95,11 @@ def shuffle(items: List) -> List:
     return List.adopt(mixed)
 
 
-@mesh("Random.seed", "(Int) -> ()")
-def seed(number: int) -> None:
+@mesh("Random.seed", "(Int) -> Int")
+def seed(number: int) -> int:
     """Seed the generator of the calling process, so that its sequence is the same in every run.
+
+    Returns a state for `Random.next_int`, which is `number` unless that is 0.
 
     Example: Random.seed(1)
     """
@@ -99,3 +108,31 @@ def seed(number: int) -> None:
         process.at_exit(_seeded.pop)
     # `Random` would ignore the sign of a negative seed.
     _seeded[process] = Random(number % 2**64)
+    return number or wrap(_STATE_FOR_ZERO)
+
+
+@mesh("Random.next_int", "(Int, Int, Int) -> (Int, Int)")
+def next_int(state: int, low: int, high: int) -> tuple[int, int]:
+    """Return the next state, and an Int from `low` to `high`, inclusive.
+
+    The result depends only on the arguments. The algorithm is xorshift64* (Vigna, 2016), and any
+    Int is a valid state. Panics if `low` is greater than `high`.
+
+    Example: Random.next_int(42, 7, 7)  # => (1409286176, 7)
+    """
+    if low > high:
+        raise Panic(f"Random.next_int: the minimum {low} is greater than the maximum {high}")
+    state = state & _MASK or _STATE_FOR_ZERO
+    state ^= state >> 12
+    state ^= state << 25 & _MASK
+    state ^= state >> 27
+    return wrap(state), low + (state * _MULTIPLIER & _MASK) % (high - low + 1)
+
+
+@mesh("Random.next_unit_ppm", "(Int) -> (Int, Int)")
+def next_unit_ppm(state: int) -> tuple[int, int]:
+    """Return the next state, and an Int from 0 to 999,999, like `Random.next_int`.
+
+    Example: let (state, parts_per_million) = Random.next_unit_ppm(42)
+    """
+    return next_int(state, 0, 999_999)

@@ -32,6 +32,7 @@ descriptors        file descriptor exhaustion, and the connection limit
 cores              the usable CPU cores and memory
 os_processes       the memory, CPU time and children of other OS processes
 atomic_files       replaces a file atomically
+disk_sync          flushes files and directories to the disk
 ownership          file ownership checks
 os_errors          the text of OS errors
 tls_errors         keeps the error of a TLS connection from reaching the others

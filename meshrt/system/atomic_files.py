@@ -18,6 +18,7 @@ from contextlib import contextmanager, suppress
 from io import BufferedWriter, FileIO
 
 from meshrt.system.ownership import is_planted
+lazy from meshrt.system.disk_sync import sync_name
 
 _MAX_LINKS = 40  # The limit of Linux for one path.
 
@@ -97,13 +98,9 @@ def creating_private(path: str, *, may_replace: bool) -> Iterator[BufferedWriter
             # This reserves the name. A hard link would do without the empty file, but not every
             # file system has links.
             _create(path, 0o600).close()
-    # Some file systems cannot flush a directory.
+    # The file is already in place, so a failure must not be reported as if it were unchanged.
     with suppress(OSError):
-        directory = os.open(os.path.dirname(path) or ".", os.O_RDONLY)
-        try:
-            os.fsync(directory)
-        finally:
-            os.close(directory)
+        sync_name(path)
 
 
 @contextmanager

@@ -31,10 +31,12 @@ from meshrt.values.name_error import Taken
 from meshrt.values.stream_event import Emitted
 from meshrt.values.structs import continuity
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
+from meshrt.values.structs.bytes_error import BytesError
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, RunStatus, ScheduleInfo, Signal, Stream
+from meshrt.values.wide_integers import I128, U64, U128
 from meshrt.values.workflow_error import Blocked
 from meshrt.values.workflow_state import Queued
 from meshrt.web.http.request_parser import Head, Request
@@ -55,6 +57,9 @@ VALUES: dict[str, Any] = {
     "Float": 1.5,
     "Bool": True,
     "Decimal": decimal_of("1.50"),
+    "U64": U64(2**64 - 1),
+    "U128": U128(2**128 - 1),
+    "I128": I128(-(2**127)),
     "Option": Some(1),
     "Result": Ok(1),
     "Iter": Iter(iter([1])),
@@ -77,6 +82,7 @@ VALUES: dict[str, Any] = {
     "StreamEvent": Emitted(1),
     "Json": "{}",
     "Bytes": b"a",
+    "BytesError": BytesError("a"),
     "DateTime": 1,
     "Response": Response(200, ""),
     "Router": Router(),

@@ -27,7 +27,7 @@ def json_of(value: Any, type_: Type, types: Declarations) -> str:
     if not isinstance(type_, TCon):
         return _untyped(value)
     match type_.built_in, type_.args:
-        case "Int" | "Decimal" | "Json", _:
+        case "Int" | "U64" | "U128" | "I128" | "Decimal" | "Json", _:
             return str(value)
         case "Float", _ if not isfinite(value):
             return json_string(inspect(value))
@@ -35,6 +35,8 @@ def json_of(value: Any, type_: Type, types: Declarations) -> str:
             return json_datetime(value)
         case "Bytes", _:
             return json_string(b64encode(value).decode())
+        case "BytesError", _:
+            return json_string(value.message)
         case "Atom", _:
             return json_string(value.name)
         case "Name" | "Group" | "Signal" | "Stream", _:

@@ -26,8 +26,10 @@ from meshrt.values.json.datetimes import json_to_datetime
 from meshrt.values.json.decimals import json_to_decimal
 from meshrt.values.json.decode import JsonMismatch
 from meshrt.values.json.parse import parse
+from meshrt.values.structs.bytes_error import BytesError
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, Signal, Stream
+from meshrt.values.wide_integers import WIDE_INTEGERS, WideInteger
 lazy from meshc.types.typed import TypedModule
 
 Declarations = Mapping[str, StructInfo | SumInfo]
@@ -97,6 +99,13 @@ def _bytes(tree: Any) -> bytes:
         raise JsonMismatch("expected Base64") from None
 
 
+def _wide_integer(cls: type[WideInteger], tree: Any) -> WideInteger:
+    value = cls.parse(decode.json_to_json(tree))
+    if value is None:
+        raise JsonMismatch(f"expected {cls.__name__}")
+    return value
+
+
 _SCALARS: Final[dict[str, Callable[[Any], Any]]] = {
     "Int": decode.json_to_int,
     "Float": decode.json_to_float,
@@ -105,7 +114,9 @@ _SCALARS: Final[dict[str, Callable[[Any], Any]]] = {
     "Json": decode.json_to_json,
     "Decimal": json_to_decimal,
     "DateTime": json_to_datetime,
+    **{name: partial(_wide_integer, cls) for name, cls in WIDE_INTEGERS.items()},
     "Bytes": _bytes,
+    "BytesError": lambda tree: BytesError(decode.json_to_string(tree)),
     "Atom": lambda tree: Atom(decode.json_to_string(tree)),
 }
 

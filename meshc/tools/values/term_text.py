@@ -91,7 +91,7 @@ def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
             return f"{start}..{stop}"
         case [(terms.ATOM, str(name))]:
             return format_atom(name)
-        case [(terms.DECIMAL, str(digits))]:
+        case [(terms.DECIMAL, str(digits))] | [(terms.WIDE, (str(), str(digits)))]:
             return digits
         case [(terms.INSTANT, int(count))]:
             return format_instant(from_microseconds(count))

@@ -24,6 +24,7 @@ lazy from meshc.types.durable.changing_calls import (
 )
 lazy from meshc.types.durable.determinism.effects import is_unrepeatable
 
+_NODE_CLOCKS = ("Monotonic.now_nanos", "Timer.now_ms", "Timer.now_us")
 _WAITING_ITERATORS = ("Iter.batch", "Workflow.read")
 
 
@@ -85,7 +86,7 @@ def _check_clock(cx: Context, service: ServiceInfo, modules: Modules) -> None:
         enters=is_ordinary,
         enters_services=False,
     ):
-        if (name := library_name(use.ref)) in ("Timer.now_ms", "Timer.now_us"):
+        if (name := library_name(use.ref)) in _NODE_CLOCKS:
             cx.error_along(
                 "W0016",
                 f"entity `{service.name}` reads `{name}`, which restarts with the node",

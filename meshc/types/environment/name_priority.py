@@ -92,6 +92,15 @@ _FIRST_NAMES = frozenset(
     for name in names.split()
 )
 
+# Each of these shares its method name with a built-in trait or a collection. As a candidate for a
+# receiver of unknown type, it would change the inferred types and the code of other programs.
+_NEED_KNOWN_RECEIVER = ("Bytes.get", "Iter.next", "U64.", "U128.", "I128.")
+
+
+def needs_known_receiver(function: str) -> bool:
+    """Return whether this standard library function is a method only of a known type."""
+    return function.startswith(_NEED_KNOWN_RECEIVER)
+
 
 def is_low_priority(function: str) -> bool:
     """Return whether all user definitions take priority over this standard library function.

@@ -24,7 +24,7 @@ from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
 from meshc.types.constraints.traits import bound_names, note_zero, require, trait_bounds
 from meshc.types.environment.declarations import LibraryInfo
-from meshc.types.environment.name_priority import is_low_priority
+from meshc.types.environment.name_priority import is_low_priority, needs_known_receiver
 from meshc.types.environment.refs import DynamicMethodRef, MethodRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo
@@ -317,6 +317,8 @@ def _owners(cx: Context, name: str, arity: int) -> list[str]:
 
 def _has_method(owner: str, name: str, arity: int | None) -> bool:
     """Return whether the library type `owner` has the method, with `arity` parameters if set."""
+    if needs_known_receiver(f"{owner}.{name}"):
+        return False
     function = library_function(f"{owner}.{name}", arity)
     return (
         function is not None

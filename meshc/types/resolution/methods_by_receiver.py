@@ -96,7 +96,8 @@ def call_on(
 
 def _library_method(cx: Context, receiver_type: Type, name: str, arity: int) -> LibraryInfo | None:
     """Return the function of a library type or of a built-in trait for a method call, or None."""
-    if isinstance(receiver_type, TCon) and receiver_type.module is None:
+    # The method `next` is always that of `Iterator`, whose name is part of stored digests of code.
+    if isinstance(receiver_type, TCon) and receiver_type.module is None and name != "next":
         # Json is a subtype of String, so it also has the String methods.
         for owner in (
             ("Json", "String")

@@ -19,6 +19,7 @@ SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data or type, text]}``: see `s
 INSTANT   ``{-12: microseconds}``: a DateTime with sub-millisecond precision
 FUNCTION  ``{-13: [name, arity, types, result, bound]}``: only between nodes
 KEY_PID   ``{-14: [service, key, ID]}``: the pid of a key of a sharded service
+WIDE      ``{-18: ["U64", "42"]}``: a U64, U128 or I128
 ========  ===========================================================================
 
 The name of a user-defined struct or variant has a suffix with a digest of its field types. Two
@@ -83,6 +84,7 @@ from meshrt.values.preemption_marks import preemptible, preemptible_passthrough
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString, Typed
 from meshrt.values.structs import (  # noqa: F401 - registers the types for decoding
     bootstrap_status,
+    bytes_error,
     continuity,
     form_part,
     http_response,
@@ -90,10 +92,13 @@ from meshrt.values.structs import (  # noqa: F401 - registers the types for deco
     workflows,
 )
 from meshrt.values.unknown_fields import EXTENDED_CLASSES, ExtendedConstructor
+from meshrt.values.wide_integers import WIDE_INTEGERS, WideInteger
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 FUNCTION: Final = -13
 KEY_PID: Final = -14
+# Paged states use the tags from -15 to -17.
+WIDE: Final = -18
 
 MAX_ARRAY: Final = 2048
 """The maximum number of items in a msgpack array or map."""
@@ -209,6 +214,7 @@ class TermCodec:
             Atom: _encode_atom,
             Decimal: lambda value: {DECIMAL: value.text()},
             PreciseInstant: lambda value: {INSTANT: to_microseconds(value)},
+            **dict.fromkeys(WIDE_INTEGERS.values(), _encode_wide_integer),
         }
         self._decoders: dict[Any, Callable[[list[tuple[Any, Any]]], Any]] = {
             STRUCT: self._struct,
@@ -223,6 +229,7 @@ class TermCodec:
             DECIMAL: _decimal,
             SQL: _sql_string,
             INSTANT: _instant,
+            WIDE: _wide_integer,
         }
         self._exact_decoders: dict[type, Callable[[type, list[tuple[Any, Any]]], Any]] = {}
         self._packer = self._create_packer(autoreset=False)
@@ -889,6 +896,20 @@ def _decimal(pairs: list[tuple[Any, Any]]) -> Decimal:
     if digits.__class__ is not str or not is_decimal(digits):
         raise ProtocolError("malformed decimal")
     return decimal_of(digits)
+
+
+def _encode_wide_integer(value: WideInteger) -> dict[int, list[str]]:
+    return {WIDE: [value.__class__.__name__, str(value)]}
+
+
+def _wide_integer(pairs: list[tuple[Any, Any]]) -> WideInteger:
+    match pairs:
+        case [(_, (str(name), str(digits)))] if name in WIDE_INTEGERS:
+            value = WIDE_INTEGERS[name].parse(digits)
+            # Digests of terms rely on each number having only one form.
+            if value is not None and str(value) == digits:
+                return value
+    raise ProtocolError("malformed wide integer")
 
 
 def _instant(pairs: list[tuple[Any, Any]]) -> object:

@@ -24,6 +24,7 @@ from meshrt.values.calendar.civil import in_range
 from meshrt.values.decimal import MAX_PARSED_LENGTH
 from meshrt.values.json.parse import parse as parse_json
 from meshrt.values.json.strict_parser import JsonSyntaxError
+from meshrt.values.wide_integers import WIDE_INTEGERS
 
 FieldTypes = Mapping[tuple[str, str], str]
 """The printed types of optional fields, by the stored name of the struct and the field's key."""
@@ -38,6 +39,7 @@ _TAGGED: Final = {
     "Decimal": codec.DECIMAL,
     "DateTime": codec.INSTANT,
     "Range": codec.RANGE,
+    **dict.fromkeys(WIDE_INTEGERS, codec.WIDE),
 }
 _COLLECTIONS: Final = {"List": codec.LIST, "Set": codec.SET, "Queue": codec.QUEUE, "Map": codec.MAP}
 _LEAVES: Final = frozenset({*_NATIVE, *_TAGGED, "Int", "Json", "Atom"})
@@ -155,6 +157,8 @@ def _is_leaf(term: Any, name: str, tag: Any, content: Any) -> bool:
             raise IllTyped(f"a Decimal has more than {MAX_PARSED_LENGTH} characters")
         # The decoder would create any atom or collection inside these values.
         parts = content if content.__class__ is tuple else (content,)
+        if tag == codec.WIDE and parts[:1] != (name,):
+            return False
         is_flat = not any(part.__class__ in (list, tuple) for part in parts)
         return tag is None or (is_flat and len(term) == 1)
     if term.__class__ is int:

@@ -27,6 +27,7 @@ from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
 from meshrt.values.dictionaries import Dictionary, NamedFunction
 from meshrt.values.typed import Structure
+from meshrt.values.wide_integers import WIDE_INTEGERS
 
 # The default CPU time limit for serializing a value, in seconds.
 _ENCODE_TIMEOUT: Final = 0.02
@@ -209,6 +210,7 @@ _REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
     **dict.fromkeys(CONTAINERS, _container),
     Range: lambda value: (Range, (value.start, value.stop)),
     Decimal: lambda value: (decimal_of, (value.text(),)),
+    **dict.fromkeys(WIDE_INTEGERS.values(), lambda value: (value.__class__, (value.number,))),
     FunctionType: _function,
     **dict.fromkeys((Dictionary, NamedFunction, Structure), _dictionary),
     ActorStarter: lambda value: (ActorStarter, (value.entry, *value.dictionaries)),

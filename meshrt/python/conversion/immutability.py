@@ -21,6 +21,7 @@ lazy from typing import Any
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.decimal import Decimal
 from meshrt.values.slots import CLASS_HOOKS, alias_of
+from meshrt.values.wide_integers import WideInteger
 
 # `Py_tp_members` and `Py_READONLY` of the stable ABI.
 _TP_MEMBERS = 72
@@ -48,7 +49,7 @@ _new_member = PYFUNCTYPE(py_object, py_object, POINTER(_MemberDef))(
 def protect_values() -> None:
     """Make the fields of all present and future value classes read-only."""
     CLASS_HOOKS.append(_protect)
-    for cls in (Decimal, *Struct.__subclasses__(), *Variant.__subclasses__()):
+    for cls in (Decimal, WideInteger, *Struct.__subclasses__(), *Variant.__subclasses__()):
         _protect(cls)
 
 

@@ -164,11 +164,9 @@ def json_optional_field(members: dict[str, Any], name: str, decode: Decoder) -> 
 
 def json_payload(members: dict[str, Any], index: int, decode: Decoder) -> Any:
     """Decode the payload field at `index` of an encoded variant."""
-    payload = json_field(members, "fields", _array)
-    if index >= len(payload):
-        raise JsonMismatch(f"array index {index} out of bounds (length {len(payload)})")
+    element = json_element(json_field(members, "fields", json_items), index)
     try:
-        return decode(payload[index])
+        return decode(element)
     except JsonMismatch as mismatch:
         mismatch.path += (f"[{index}]", ".fields")
         raise
@@ -179,11 +177,19 @@ def json_no_variant(type_name: str) -> JsonMismatch:
     return JsonMismatch(f"unknown variant for {type_name}")
 
 
-def _array(tree: Any) -> list[Any]:
+def json_items(tree: Any) -> list[Any]:
+    """Return the elements of an array. Raises JsonMismatch for any other value."""
     if tree.__class__ is not list:
         raise JsonMismatch("expected Array")
     items: list[Any] = tree
     return items
+
+
+def json_element(items: list[Any], index: int) -> Any:
+    """Return an element of an array. Raises JsonMismatch if `index` is out of bounds."""
+    if not 0 <= index < len(items):
+        raise JsonMismatch(f"array index {index} out of bounds (length {len(items)})")
+    return items[index]
 
 
 def _step(key: str) -> str:

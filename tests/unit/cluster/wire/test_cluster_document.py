@@ -113,7 +113,7 @@ def test_term_table_matches_the_code() -> None:
     assert keys == [
         *(terms.STRUCT, terms.VARIANT, terms.LIST, terms.MAP, terms.SET, terms.QUEUE),
         *(terms.RANGE, terms.ATOM, terms.PID, terms.DECIMAL, terms.SQL, terms.INSTANT),
-        *(terms.FUNCTION, terms.KEY_PID),
+        *(terms.FUNCTION, terms.KEY_PID, terms.WIDE),
     ]
     assert mentions(PROTOCOL, f"more than {terms.MAX_ARRAY} items")
     assert mentions(PROTOCOL, f"at most {terms.MAX_ITEMS:,}")

@@ -1,0 +1,144 @@
+"""`Json`: access to one level of a value at a time. `Json.find` follows a whole path."""
+
+lazy from typing import Any
+
+from meshrt.library.functions import mesh
+from meshrt.values import Err, Ok, Variant
+from meshrt.values.byte_order_mark import without_mark
+from meshrt.values.json.decode import (
+    Decoder,
+    JsonMismatch,
+    json_element,
+    json_field,
+    json_items,
+    json_members,
+    json_to_bool,
+    json_to_float,
+    json_to_int,
+    json_to_json,
+    json_to_string,
+)
+from meshrt.values.json.parse import parse
+from meshrt.values.json.parsed_documents import entry_of
+
+__mesh_preemptible__ = True
+
+
+@mesh("JSON.object_get", "(Json, String) -> Result<Json, String>")
+@mesh("Json.object_get", "(Json, String) -> Result<Json, String>")
+def object_get(document: str, key: str) -> Variant:
+    """Return a member of an object. `Json.find` looks up and decodes a member in one call.
+
+    Returns `Err` if the value is not an object, or lacks the key.
+
+    Example: Json.object_get(json { age: 7 }, "name")  # => Err("missing field: name")
+    """
+    try:
+        return Ok(json_field(json_members(_tree_of(document)), key, json_to_json))
+    except JsonMismatch as mismatch:
+        return Err(mismatch.text())
+
+
+@mesh("JSON.array_get", "(Json, Int) -> Result<Json, String>")
+@mesh("Json.array_get", "(Json, Int) -> Result<Json, String>")
+def array_get(document: str, index: int) -> Variant:
+    """Return the element of an array at a zero-based index.
+
+    Returns `Err` if the value is not an array, or if the index is out of bounds. Lookups in the
+    same value parse it only once.
+
+    Example: Json.array_get(Json.parse("[4, 5]")?, 1)?  # prints as 5
+    """
+    try:
+        return Ok(json_to_json(json_element(json_items(_tree_of(document)), index)))
+    except JsonMismatch as mismatch:
+        return Err(mismatch.text())
+
+
+@mesh("JSON.array_length", "(Json) -> Result<Int, String>")
+@mesh("Json.array_length", "(Json) -> Result<Int, String>")
+def array_length(document: str) -> Variant:
+    """Return the number of elements of an array, or `Err` for another value.
+
+    Example: Json.array_length(Json.parse("[4, 5]")?)  # => Ok(2)
+    """
+    try:
+        return Ok(len(json_items(_tree_of(document))))
+    except JsonMismatch as mismatch:
+        return Err(mismatch.text())
+
+
+@mesh("JSON.as_string", "(Json) -> Result<String, String>")
+@mesh("Json.as_string", "(Json) -> Result<String, String>")
+def as_string(document: str) -> Variant:
+    """Return the text of a JSON string, or `Err` for another value.
+
+    Example: Json.as_string(Json.parse("7")?)  # => Err("expected String")
+    """
+    return _scalar(document, json_to_string)
+
+
+@mesh("JSON.as_int", "(Json) -> Result<Int, String>")
+@mesh("Json.as_int", "(Json) -> Result<Int, String>")
+def as_int(document: str) -> Variant:
+    """Return a whole number in the range of Int, or `Err` for another value.
+
+    Example: Json.as_int(Json.parse("7.5")?)  # => Err("expected Int")
+    """
+    result = _scalar(document, json_to_int)
+    return result if result.__class__ is Ok else Err("expected Int")
+
+
+@mesh("JSON.as_float", "(Json) -> Result<Float, String>")
+@mesh("Json.as_float", "(Json) -> Result<Float, String>")
+def as_float(document: str) -> Variant:
+    """Return a number as the nearest Float, or `Err` for another value or an infinite result.
+
+    Example: Json.as_float(Json.parse("7")?)  # => Ok(7.0)
+    """
+    return _scalar(document, json_to_float)
+
+
+@mesh("JSON.as_bool", "(Json) -> Result<Bool, String>")
+@mesh("Json.as_bool", "(Json) -> Result<Bool, String>")
+def as_bool(document: str) -> Variant:
+    """Return `true` or `false`, or `Err` for another value.
+
+    Example: Json.as_bool(Json.parse("true")?)  # => Ok(true)
+    """
+    return _scalar(document, json_to_bool)
+
+
+@mesh("JSON.is_null", "(Json) -> Bool")
+@mesh("Json.is_null", "(Json) -> Bool")
+def is_null(document: str) -> bool:
+    """Return whether the value is `null`.
+
+    Example: Json.is_null(Json.parse("null")?)  # => true
+    """
+    return document.strip() == "null"
+
+
+@mesh("JSON.is_string", "(String, String) -> Bool")
+@mesh("Json.is_string", "(String, String) -> Bool")
+def is_string(text: str, key: str) -> bool:
+    """Return whether `text` is a JSON object whose member `key` is a string.
+
+    Example: Json.is_string("{\\"age\\":7}", "age")  # => false
+    """
+    tree = _tree_of(without_mark(text))
+    return tree.__class__ is dict and tree.get(key).__class__ is str
+
+
+def _tree_of(document: str) -> Any:
+    # An inexact tree is enough, because a part is returned in canonical form.
+    return entry_of(document)[1]
+
+
+def _scalar(document: str, decode: Decoder) -> Variant:
+    # A scalar is not cached, because it would displace the document that it comes from.
+    is_composite = document[:1] in "[{"
+    try:
+        return Ok(decode(None if is_composite else parse(document)))
+    except JsonMismatch as mismatch:
+        return Err(mismatch.text())
