@@ -16,11 +16,11 @@ const lines = ($) => repeat(seq($._simple, repeat($._newline)));
 // String contents have higher lexical precedence than comments and whitespace, which must not be skipped there.
 const part = (pattern) => token.immediate(prec(1, pattern));
 
-const text = ($, quote, ...more) =>
+const text = ($, quote, closing, ...more) =>
   seq(
     quote,
     repeat(choice($.escape, $.interpolation, part(/[^"\\#$]+/), part(/[#$]/), ...more)),
-    part(quote),
+    part(closing),
   );
 
 module.exports = grammar({
@@ -170,7 +170,8 @@ module.exports = grammar({
         seq(".", repeat($._newline), choice($.identifier, seq($.type, optional(":")), "*")),
       ),
 
-    string: ($) => choice(text($, '"'), text($, '"""', part('"'))),
+    // The last three quotes of a longer run close a heredoc.
+    string: ($) => choice(text($, '"', '"'), text($, '"""', /""""*/, part('"'))),
     escape: () => part(/\\(u\{[0-9a-fA-F]{1,6}\}|.|\n)/),
     interpolation: ($) => seq(choice(part("${"), part("#{")), repeat($._item), "}"),
 

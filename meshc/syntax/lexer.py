@@ -28,7 +28,7 @@ from meshc.syntax.token_kinds import (
 )
 
 # The maximum nesting depth of interpolations. The layout pass uses the same limit.
-NESTING_LIMIT = 200
+NESTING_LIMIT = 256
 # The lexer stops after this many unterminated strings.
 _UNCLOSED_LIMIT = 8
 # The label of every error about a reserved word in place of a name.
@@ -50,7 +50,8 @@ def _operator_pattern() -> str:
 
 
 _PLAIN = r"(?>[^\"\\\#$]++|\\.|[\#$](?!\{))*+"
-_HEREDOC = r"(?>[^\"\\\#$]++|\\.|[\#$](?!\{)|\"(?!\"\"))*+"
+# The last three quotes of a longer run close a heredoc.
+_HEREDOC = r"(?>[^\"\\\#$]++|\\.|[\#$](?!\{)|\"(?!\"\"(?!\")))*+"
 _MASTER = re.compile(
     rf"""[ \t]*+(?:
   ([A-Za-z_]\w*)                                       # 1 word

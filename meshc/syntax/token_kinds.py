@@ -35,9 +35,6 @@ ITEM_KEYWORDS: Final = ("fn", "def", "pub", "import", *DEFINITION_KEYWORDS)
 
 CONSTANT_KEYWORDS: Final = ("true", "false", "nil")
 
-UNUSED_KEYWORDS: Final = ("alias", "cond", "trait", "trap", "with")
-"""The words that are reserved although the grammar does not use them."""
-
 _OTHER_KEYWORDS: Final = (
     "after", "and", "break", "call", "cast", "continue", "do", "else", "end", "in", "json", "let",
     "not", "or", "return", "self", "send", "spawn", "terminate", "when", "where",
@@ -45,9 +42,7 @@ _OTHER_KEYWORDS: Final = (
 # fmt: on
 
 KEYWORDS: Final = tuple(
-    sorted(
-        {*HEADER_KEYWORDS, *ITEM_KEYWORDS, *CONSTANT_KEYWORDS, *UNUSED_KEYWORDS, *_OTHER_KEYWORDS}
-    )
+    sorted({*HEADER_KEYWORDS, *ITEM_KEYWORDS, *CONSTANT_KEYWORDS, *_OTHER_KEYWORDS})
 )
 
 NAMES_AFTER_DOT: Final = frozenset(
@@ -57,8 +52,8 @@ NAMES_AFTER_DOT: Final = frozenset(
 
 FIELDS: Final = frozenset(
     (
-        *("actor", "after", "alias", "case", "for", "import", "in", "interface", "match", "module"),
-        *("service", "struct", "trait", "type", "when", "with"),
+        *("actor", "after", "case", "for", "import", "in", "interface", "match", "module"),
+        *("service", "struct", "type", "when"),
     )
 )
 """Reserved words that are allowed as struct fields, because they are common keys in JSON."""
@@ -80,13 +75,15 @@ OPERATORS: Final = (
 # MATCHING: the word of `receive matching do`.
 # GROUPED: the word of `spawn grouped(…)`.
 # WATCH: the word that starts a watch in a service.
+# OWNERSHIP: a `borrow` or `consume` that may precede the type of a parameter. Before `(`, it can
+#   also name a function, as in `x :: consume(rest)`, so the grammar accepts it as an operand.
 # ERROR: a placeholder for source that error recovery removed.
 # TEST (`test`, `describe`), SETUP (`setup`, `teardown`), ASSERT_RECEIVE: only in test files.
 # fmt: off
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",
     "SLOT", "NL", "DO_TC", "FN", "FROM", "ELIF", "ARROW_NL", "DERIVING", "ERROR", "EOF",
-    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING", "GROUPED", "WATCH",
+    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING", "GROUPED", "WATCH", "OWNERSHIP",
 )
 # fmt: on
 
@@ -151,6 +148,7 @@ _PRETTY: Final = {
     "MATCHING": "`matching`",
     "GROUPED": "`grouped`",
     "WATCH": "`watch`",
+    "OWNERSHIP": "a name",
     "FOREIGN": "`@`",
     "%{": "`%{`",
     "EOF": "end of file",

@@ -16,14 +16,14 @@
 (escape) @string.escape
 (interpolation) @embedded
 (interpolation ["${" "#{" "}"] @punctuation.special)
-["if" "case" "match" "while" "for" "else" "when" "do" "end" "return" "import" "cond" "break" "continue" "actor" "alias" "call" "cast" "def" "fn" "impl" "interface" "json" "let" "module" "pub" "service" "struct" "supervisor" "trait" "type"] @keyword
-["and" "or" "not" "in" "where" "with" "spawn" "send" "receive" "self" "terminate" "trap" "after"] @keyword.operator
+["if" "case" "match" "while" "for" "else" "when" "do" "end" "return" "import" "break" "continue" "actor" "call" "cast" "def" "fn" "impl" "interface" "json" "let" "module" "pub" "service" "struct" "supervisor" "type"] @keyword
+["and" "or" "not" "in" "where" "spawn" "send" "receive" "self" "terminate" "after"] @keyword.operator
 ["true" "false" "nil"] @constant.builtin
 ((identifier) @keyword . (parentheses) . (block) (#any-of? @keyword "test" "describe" "setup" "teardown"))
 ((identifier) @keyword . (block) (#any-of? @keyword "setup" "teardown"))
 ((identifier) @keyword . (identifier) . (block) (#any-of? @keyword "child"))
 ((identifier) @keyword . (parentheses) (#any-of? @keyword "deriving"))
-((identifier) @keyword . (type) (#any-of? @keyword "from" "as" "watch"))
+((identifier) @keyword . (type) (#any-of? @keyword "from" "as" "watch" "borrow" "consume"))
 ((identifier) @keyword . (identifier) (#any-of? @keyword "as"))
 ((annotated (identifier) @keyword .) . (type) (#eq? @keyword "watch"))
 ("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))

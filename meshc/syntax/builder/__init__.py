@@ -3,7 +3,8 @@
 Importing this package registers every rule.
 
 context            `TreeBuilder`, which every rule receives, and the `@rule` registry
-patterns           types, patterns and parameters
+patterns           types and patterns
+parameters         the parameters of functions, closures and processes
 blocks             blocks, closures and control flow
 expressions        operators, calls and literals
 testing            the syntax of test files

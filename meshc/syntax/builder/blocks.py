@@ -6,6 +6,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import RULES, TreeBuilder, rule
 from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.foreign_constructs import CONSTRUCT_HELP
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     Arm,
@@ -100,9 +101,9 @@ def _bare_span(cx: TreeBuilder, n: Node) -> Span:
 
 
 def _check_stray_words(text: str, statements: Sequence[Statement], problems: SyntaxErrors) -> None:
-    """Report `from A import f as g`, `link pid` and `clustered(work) fn …`.
+    """Report `from A import f as g`, `link pid`, `alias A.B` and `clustered(work) fn …`.
 
-    The first two would parse as several statements. The third is the obsolete form of `@cluster`.
+    The first three would parse as several statements. The last is the obsolete form of `@cluster`.
     Statement separators are optional, so the grammar alone does not reject these forms.
     """
     for at, statement in enumerate(statements):
@@ -129,6 +130,9 @@ def _check_stray_words(text: str, statements: Sequence[Statement], problems: Syn
         if adjacent and isinstance(statement, Name) and statement.name in ("link", "monitor"):
             message = f"expected `(` after `{statement.name}`"
             problems.report(message, *statement.span, help=f"write `{statement.name}(pid)`")
+        if adjacent and isinstance(statement, Name) and statement.name in CONSTRUCT_HELP:
+            message = f"there is no `{statement.name}` in Mesh"
+            problems.report(message, *statement.span, help=CONSTRUCT_HELP[statement.name])
         callee = statement.callee if isinstance(statement, Call) else statement
         if isinstance(callee, Name) and callee.name == "clustered":
             if callee is statement and not adjacent:
@@ -267,16 +271,10 @@ def _for(cx: TreeBuilder, n: Node) -> Expr:
     indices: list[int] = []
     if braces:
         indices = cx.optional_words(binding.children[1])
-    elif cx.kinds[binding.start] == CODE["("]:
-        pattern = cx.walk(binding)
-    else:
+    elif binding.end - binding.start == 1 and cx.kinds[binding.start] == _ID:
         indices = [binding.start]
-        if binding.end - binding.start != 1 or cx.kinds[binding.start] != _ID:
-            cx.problem(
-                binding,
-                "expected a loop variable, `(a, b)` or `{key, value}`",
-                help="destructure each element with `let` or `case` in the loop body",
-            )
+    else:
+        pattern = cx.walk(binding)
     return For(
         cx.span(n),
         tuple(cx.word(index) for index in indices),

@@ -53,6 +53,8 @@ class TreeBuilder:
         self.starts = starts
         self.ends = ends
         self.problems = problems
+        # For each type parameter so far, the index of the token at which its scope ends.
+        self.type_param_ends: dict[str, int] = {}
 
     def walk(self, n: Node) -> Any:
         """Build the AST node for a parse node."""
@@ -132,6 +134,6 @@ class TreeBuilder:
             return 0.0
 
     def string_at(self, index: int) -> str:
-        """Return the decoded value of a string token in an expression."""
+        """Return the decoded value of a string token."""
         raw, heredoc = literals.strip_quotes(self.word(index))
         return literals.heredoc_segments([raw])[0] if heredoc else literals.unescape(raw)

@@ -93,6 +93,8 @@ def _operand(cx: TreeBuilder, index: int) -> Expr:
         return Break(span)
     if kind == _CONTINUE:
         return Continue(span)
+    if kind == CODE["OWNERSHIP"]:
+        return Name(span, cx.text[start:end])
     return ErrorExpr(span)
 
 

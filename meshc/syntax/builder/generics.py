@@ -13,6 +13,15 @@ def build_type_params(cx: TreeBuilder, n: Node) -> tuple[str, ...]:
     return tuple(cx.word(index) for index in cx.optional_words(n.children[0].children[1]))
 
 
+def open_type_params(cx: TreeBuilder, definition: Node, n: Node) -> None:
+    """Bring the names of a `type_params?` node into scope for the rest of `definition`.
+
+    A parameter `x :: a` then has the type `a`, and is not a list pattern.
+    """
+    for name in build_type_params(cx, n):
+        cx.type_param_ends[name] = max(definition.end, cx.type_param_ends.get(name, 0))
+
+
 def build_bounds(cx: TreeBuilder, n: Node) -> tuple[Bound, ...]:
     """Build the bounds of a `where?` node."""
     if not n.children:

@@ -11,13 +11,9 @@ from meshc.syntax.builder.decorators import (
     reject_decorators,
     span_after,
 )
-from meshc.syntax.builder.generics import build_bounds, build_type_params
-from meshc.syntax.builder.patterns import (
-    build_clause_params,
-    build_plain_params,
-    build_type_args,
-    with_as_name,
-)
+from meshc.syntax.builder.generics import build_bounds, build_type_params, open_type_params
+from meshc.syntax.builder.parameters import build_clause_params, build_plain_params
+from meshc.syntax.builder.patterns import build_type_args, with_as_name
 from meshc.syntax.builder.processes import doc_comment
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
@@ -123,6 +119,7 @@ def _glob_import(cx: TreeBuilder, n: Node, path: tuple[str, ...]) -> None:
 @rule("fn_def")
 def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
     decorators, public, _, name, generics, params, result, where, guard, body = n.children
+    open_type_params(cx, n, generics)
     decorated = build_function_decorators(cx, decorators, cx.word(name.start))
     is_expression = body.expr.name == "expr_body"
     block = (
@@ -267,13 +264,13 @@ def _member(
             "a default value must follow the type of a field",
             help="a field with a default is written `name :: Type = value`",
         )
-    elif word in _SCHEMA_VALUES:
+    elif word in _SCHEMA_VALUES and (rest is None or has_value):
         description, kinds = _SCHEMA_VALUES[word]
         if not has_value or cx.kinds[name.end] not in kinds:
             cx.problem_at(
                 name.start,
                 f"expected {description} after `{word}`",
-                help=f"`{word}` is a schema option and cannot be a field name",
+                help=f"`{word}` is a schema option; for a field, write `{word} :: Type`",
             )
             return
         if decorators.children:
@@ -369,6 +366,7 @@ def _alias(cx: TreeBuilder, n: Node) -> AliasDef:
 @rule("interface")
 def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
     public, _, name, generics, _, lines, _ = n.children
+    open_type_params(cx, n, generics)
     methods = [_signature(cx, s) for s in lines.children if s.expr.name == "signature"]
     associated = [s.start + 1 for s in lines.children if s.expr.name == "associated"]
     return InterfaceDef(
@@ -383,6 +381,7 @@ def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
 
 def _signature(cx: TreeBuilder, n: Node) -> MethodSignature:
     _, name, generics, params, result, where, body = n.children
+    open_type_params(cx, n, generics)
     return MethodSignature(
         *cx.header(n, name),
         build_plain_params(cx, params, "an interface method"),

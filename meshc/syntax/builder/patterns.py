@@ -1,13 +1,11 @@
-"""Builder rules for types, patterns and parameters."""
+"""Builder rules for types and patterns."""
 
 from parsimonious.nodes import Node
 
-from meshc.syntax import literals
 from meshc.syntax.builder.context import TreeBuilder, rule
 from meshc.syntax.token_kinds import CODE, kind_set
 from meshc.syntax.tree import (
     FieldInit,
-    Param,
     PAs,
     PAtom,
     Pattern,
@@ -37,7 +35,7 @@ _CONSTANTS: dict[str, bool | None] = {CODE["true"]: True, CODE["false"]: False, 
 # ------------------------------------------------------------ types
 
 
-@rule("type_ann", "fun_ann", "plain_ann")
+@rule("type_ann")
 def _type_ann(cx: TreeBuilder, n: Node) -> TypeExpr:
     type_: TypeExpr = cx.walk(n.children[1])
     return type_
@@ -121,19 +119,19 @@ def _pattern(cx: TreeBuilder, n: Node) -> Pattern:
     inner, more, as_part = n.children
     result: Pattern = cx.walk(inner)
     if more.children:
-        result = _cons(cx, n.start, result, more.children[0])
+        tails = [(item.start + 1, cx.walk(item.children[1])) for item in more.children[0].children]
+        result = build_cons(cx, [(n.start, result), *tails], more.end)
     return with_as_name(cx, n, result, as_part)
 
 
-def _cons(cx: TreeBuilder, first: int, head: Pattern, more: Node) -> Pattern:
-    """Build the right-associative pattern `head :: more…`. The head starts at token `first`."""
-    parts = [head] + [cx.walk(item.children[1]) for item in more.children]
-    begins = [first] + [item.start + 1 for item in more.children]
-    result: Pattern = parts.pop()
-    end = cx.ends[more.end - 1]
-    while parts:
-        head = parts.pop()
-        result = PCons(Span(cx.starts[begins[len(parts)]], end), head, result)
+def build_cons(cx: TreeBuilder, parts: list[tuple[int, Pattern]], end: int) -> Pattern:
+    """Join patterns with the right-associative `::`.
+
+    Each part comes with the index of its first token. `end` is the index after the last part.
+    """
+    *heads, (_, result) = parts
+    for start, head in reversed(heads):
+        result = PCons(Span(cx.starts[start], cx.ends[end - 1]), head, result)
     return result
 
 
@@ -208,8 +206,7 @@ def _pat_literal(cx: TreeBuilder, n: Node) -> Pattern:
     if kind == _FLOAT:
         return PLiteral(span, cx.float_at(index))
     if kind == _STR:
-        # A heredoc in a pattern retains its margin.
-        return PLiteral(span, literals.unescape(literals.strip_quotes(cx.word(index))[0]))
+        return PLiteral(span, cx.string_at(index))
     if kind == _ATOM:
         return PAtom(span, cx.word(index)[1:])
     return PLiteral(span, _CONSTANTS[kind])
@@ -242,7 +239,7 @@ def _pat_list(cx: TreeBuilder, n: Node) -> Pattern:
             cx.text[slice(*tail.span)],
         ]
         cons = " :: ".join(parts)
-        # After a parameter or a `let`, `::` would start a type annotation.
+        # After a `let`, `::` would start a type annotation.
         if cx.kinds[n.start - 1] not in _BEFORE_ARM:
             cons = f"({cons})"
         cx.problem(n, "`|` does not split a list into head and tail", help=f"write `{cons}`")
@@ -276,111 +273,3 @@ def _pat_string(cx: TreeBuilder, n: Node) -> Pattern:
 @rule("pat_error")
 def _pat_error(cx: TreeBuilder, n: Node) -> Pattern:
     return PWildcard(cx.span(n))
-
-
-# ------------------------------------------------------------ parameters
-
-
-def _params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
-    """Build the parameters of a `params?` node."""
-    if not n.children:
-        return ()
-    return tuple(cx.optional_spread(n.children[0].children[1]))
-
-
-def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
-    """Build the parameters of a function, and reject a type annotation on `self`."""
-    params = _params(cx, n)
-    for param in params:
-        pattern, annotation = param.pattern, param.annotation
-        if annotation is not None and isinstance(pattern, PName) and pattern.name == "self":
-            cx.problems.report(
-                "`self` takes no type annotation",
-                annotation.span.start,
-                annotation.span.end,
-                label="its type comes from the `impl`",
-                help="remove the annotation",
-            )
-    return params
-
-
-def build_plain_params(
-    cx: TreeBuilder, n: Node, description: str, *, used: bool = False
-) -> tuple[Param, ...]:
-    """Build parameters that must be names rather than patterns.
-
-    `description` describes their owner in the error message. If `used` is true, `_` is rejected
-    too.
-    """
-    params = _params(cx, n)
-    for param in params:
-        if not isinstance(param.pattern, PName if used else PName | PWildcard):
-            cx.problems.report(
-                f"the parameters of {description} must be names, not patterns",
-                param.pattern.span.start,
-                param.pattern.span.end,
-                label="expected a name",
-                help=None if used else "destructure the value in the body",
-            )
-    return params
-
-
-@rule("plain_param")
-def _plain_param(cx: TreeBuilder, n: Node) -> Param:
-    span = cx.token_span(n.start)
-    word = cx.word(n.start)
-    pattern = PWildcard(span) if word == "_" else PName(span, word)
-    annotation = n.children[-1]
-    return Param(cx.span(n), pattern, cx.optional(annotation))
-
-
-@rule("colon_param")
-def _colon_param(cx: TreeBuilder, n: Node) -> Param:
-    """Build `by: Int`, which interface methods accept as a synonym for `by :: Int`."""
-    name, _, type_ = n.children
-    return Param(
-        cx.span(n),
-        PName(cx.token_span(name.start), cx.word(name.start)),
-        cx.walk(type_),
-    )
-
-
-@rule("pattern_param")
-def _pattern_param(cx: TreeBuilder, n: Node) -> Param:
-    inner, end, as_part = n.children
-    pattern = cx.walk(inner)
-    annotation: TypeExpr | None = None
-    if end.children:
-        suffix = end.children[0]
-        if suffix.expr.name == "cons_more":
-            pattern = _cons(cx, n.start, pattern, suffix)
-        else:
-            type_ = cx.walk(suffix.children[1])
-            tail = _tail_pattern(type_)
-            if tail is None:
-                annotation = type_
-            else:
-                pattern = PCons(cx.span(n), pattern, tail)
-    return Param(cx.span(n), with_as_name(cx, n, pattern, as_part), annotation)
-
-
-@rule("bar_param")
-def _bar_param(cx: TreeBuilder, n: Node) -> Param:
-    pattern, annotation = n.children
-    return Param(cx.span(n), cx.walk(pattern), cx.optional(annotation))
-
-
-def _tail_pattern(type_: TypeExpr) -> Pattern | None:
-    """Reinterpret the type after `pattern ::` as a list tail, or return None if it is a type.
-
-    In a parameter, `::` is ambiguous. `0 :: rest` is a list pattern, whereas `(a, b) :: (Int, Int)`
-    and `_ :: Int` are annotations. A type starts with a capital letter or a parenthesis, and a list
-    tail is a lower-case name.
-    """
-    if isinstance(type_, TypeName) and len(type_.path) == 1 and not type_.args:
-        name = type_.path[0]
-        if name == "_":
-            return PWildcard(type_.span)
-        if not name[:1].isupper():
-            return PName(type_.span, name)
-    return None

@@ -10,6 +10,7 @@ from bisect import bisect_right
 
 from meshc.diagnostics.diagnostic import SyntaxCause
 from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.foreign_constructs import CONSTRUCT_HELP
 from meshc.syntax.grammar import BINARY_OPERATORS
 from meshc.syntax.lexer import RESERVED_LABEL, Scan
 from meshc.syntax.token_kinds import (
@@ -22,7 +23,6 @@ from meshc.syntax.token_kinds import (
     ITEM_KEYWORDS,
     KEYWORDS,
     NAME,
-    UNUSED_KEYWORDS,
     kind_set,
 )
 
@@ -30,7 +30,6 @@ _ID, _ERROR, _NL, _STRUCT = (CODE[name] for name in ("ID", "ERROR", "NL", "struc
 _KEYWORDS = frozenset(CODE[word] for word in KEYWORDS)
 _CONSTANTS = kind_set(*CONSTANT_KEYWORDS, "self")
 _INFIX = ("and", "or", "in", "when", "where")
-_UNUSED = kind_set(*UNUSED_KEYWORDS)
 # These keywords are followed by the name that they define.
 _DEFINITIONS = kind_set(*DEFINITION_KEYWORDS, "fn def") - kind_set("impl")
 _STARTS_ITEM = kind_set(*ITEM_KEYWORDS, "let FROM @")
@@ -41,13 +40,6 @@ _STARTS_OPERAND = kind_set("ID INT FLOAT STR SSTART ATOM REGEX %{ { !") | (
     _KEYWORDS - kind_set(*_INFIX, "do else end")
 )
 _BEFORE_ELEMENT, _AFTER_ELEMENT = kind_set("( [ { , | : ::"), kind_set(") ] } , |")
-# The replacements for the constructs that unused keywords start in other languages.
-_REPLACEMENTS = {
-    "alias": "write `import Dir.File` for a module, or `type Name = …` for a type",
-    "cond": "write `if a do … else if b do … else … end`",
-    "trait": "write `interface Name do … end`",
-    "with": "bind each value with `let`; `let value = result?` returns the first `Err`",
-}
 
 
 def correct_reserved_names(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
@@ -94,6 +86,9 @@ class _Names:
                 bound.setdefault((kind, None if self.is_global(i) else self.item(i)), i)
             elif kind == _ID and self.after(i) == "::" and self.is_false_field(i):
                 bound.setdefault((CODE[self.word(i)], self.item(i)), i)
+            elif kind == _ID and (word := self.word(i)) in CONSTRUCT_HELP and self.is_construct(i):
+                message, advice = f"there is no `{word}` in Mesh", CONSTRUCT_HELP[word]
+                self.problems.report(message, self.starts[i], self.ends[i], help=advice)
         for i, kind in enumerate(kinds if bound else ()):
             if kind in _KEYWORDS:
                 binding = bound.get((kind, self.item(i)), bound.get((kind, None)))
@@ -103,10 +98,6 @@ class _Names:
 
     def report(self, i: int) -> None:
         word = self.word(i)
-        if word in _REPLACEMENTS and self.starts_construct(i):
-            message = f"there is no `{word}` in Mesh"
-            self.problems.report(message, self.starts[i], self.ends[i], help=_REPLACEMENTS[word])
-            return
         self.problems.report(
             f"`{word}` is a reserved word and cannot be a name",
             self.starts[i],
@@ -116,18 +107,20 @@ class _Names:
             help=f"choose another name, for example `{word}_`",
         )
 
-    def starts_construct(self, i: int) -> bool:
-        """Return whether the unused keyword at `i` is meant as a keyword of another language."""
-        if self.before(i) not in ("NL", "=", "->", "(", ",", "do", "else", "return", "pub"):
+    def is_construct(self, i: int) -> bool:
+        """Return whether the name at `i` is meant as the keyword of another language."""
+        if self.before(i) not in ("NL", "=", "->", "(", "do", "else", "return", "pub"):
             return False
-        return self.after(i) == "do" if self.word(i) == "cond" else self.has_operand(i)
+        if self.word(i) == "cond":
+            return self.after(i) == "do"
+        return self.has_operand(i) and self.word(i + 1) != "as"
 
     # ------------------------------------------------------------ bindings
 
     def binds(self, i: int) -> bool:
         """Return whether the keyword at `i` is in a position where only a name can be meant."""
         kind, word, before, after = self.kinds[i], self.word(i), self.before(i), self.after(i)
-        if kind in _UNUSED or self.is_defined(i):
+        if self.is_defined(i):
             return True
         if kind in _CONSTANTS:
             if (before, after) == ("for", "in"):

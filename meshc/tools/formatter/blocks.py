@@ -153,7 +153,7 @@ def _closure_block(
     return Group(content, huggable=True, wraps=not isinstance(statement, str))
 
 
-@rule("names", "param_list")
+@rule("names", "param_list", "bar_list")
 def _names(cx: Formatter, n: Node) -> Part:
     """Format `x, x` without a trailing comma, as in `fn a, b -> …`."""
     first, more, last = n.children

@@ -51,6 +51,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
             (r"deriving(?=\s*\()", Keyword.Declaration),
             (r"watch(?=[ \t]+[A-Z])", Keyword.Declaration),
             (r"(?:from|as)(?=\s+[A-Z])", Keyword.Namespace),
+            (rf"(?<=:: )(?:{'|'.join(known.OWNERSHIP)})(?= +[A-Z(])", Keyword.Declaration),
             (r"\.\.", Operator),
             (r"(\.)([a-z_]\w*)(?=\s*\()", bygroups(Punctuation, Name.Function)),
             (r"(\.)([a-z_]\w*)", bygroups(Punctuation, Name.Attribute)),
@@ -75,7 +76,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
         "braces": [(r"\}", Punctuation, "#pop"), include("root")],
         "hole": [(r"\}", String.Interpol, "#pop"), include("root")],
         "string": [(r'"', String.Double, "#pop"), include("text")],
-        "triple": [(r'"""', String.Double, "#pop"), (r'"', String.Double), include("text")],
+        "triple": [(r'"{3,}', String.Double, "#pop"), (r'"', String.Double), include("text")],
         "text": [
             (rf"{UNICODE_ESCAPE}|\\.", String.Escape),
             (r"[#$]\{", String.Interpol, "hole"),

@@ -7,11 +7,11 @@ from meshc.syntax.token_kinds import CONSTANT_KEYWORDS, CONTROL_KEYWORDS, FIELDS
 CONSTANTS: Final = CONSTANT_KEYWORDS
 CONTROL: Final = (
     *CONTROL_KEYWORDS,
-    *("else", "when", "do", "end", "return", "import", "cond", "break", "continue"),
+    *("else", "when", "do", "end", "return", "import", "break", "continue"),
 )
 OPERATORS: Final = (
-    *("and", "or", "not", "in", "where", "with", "spawn", "send", "receive", "self"),
-    *("terminate", "trap", "after"),
+    *("and", "or", "not", "in", "where", "spawn", "send", "receive", "self"),
+    *("terminate", "after"),
 )
 DECLARATIONS: Final = tuple(
     word for word in KEYWORDS if word not in (*CONSTANTS, *CONTROL, *OPERATORS)
@@ -19,6 +19,9 @@ DECLARATIONS: Final = tuple(
 
 KEYS: Final = tuple(sorted(FIELDS))
 """Keywords that can be names of fields."""
+
+OWNERSHIP: Final = ("borrow", "consume")
+"""Words that are keywords only before the type of a parameter."""
 
 TESTS: Final = ("test", "describe")
 AROUND_TESTS: Final = ("setup", "teardown")

@@ -13,7 +13,7 @@ import trio
 from meshc.build.pipeline import CompilationFailed
 from meshc.discovery import ProjectError, read_file
 from meshc.source import Source, SourceError, decode_source
-from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
+from meshc.tools.repl.input_parsing import DISPLAY_PATH
 from meshc.tools.repl.shell import Quit, Shell
 from meshrt.system import settings
 from meshrt.system.atomic_files import overwrite
@@ -80,7 +80,7 @@ async def _reset(shell: Shell, _argument: str) -> None:
 
 
 async def _type(shell: Shell, argument: str) -> None:
-    source = as_expression(Source(DISPLAY_PATH, argument))
+    source = Source(DISPLAY_PATH, argument)
     parts = shell.session.parts(source)
     if parts and (type_ := shell.session.prepare(source, parts[-1]).type):
         write_out(f"{argument} :: {type_}\n")

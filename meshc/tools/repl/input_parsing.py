@@ -1,7 +1,5 @@
 """Parsing of REPL inputs: completeness checks and splitting into statements."""
 
-import re
-
 from meshc.diagnostics.diagnostic import Diagnostic, SyntaxCause
 from meshc.modules.nested_definitions import reject_nested_definitions
 from meshc.source import Source
@@ -28,7 +26,7 @@ def is_complete(text: str) -> bool:
     """Return whether an input is valid, or has an error that further lines cannot fix."""
     if text.lstrip().startswith(":"):
         return True
-    _, errors = parse(as_expression(Source(DISPLAY_PATH, text)))
+    _, errors = parse(Source(DISPLAY_PATH, text))
     if not errors:
         return True
     first = errors[0]
@@ -62,18 +60,6 @@ def is_next_clause(item: tree.Statement | None, following: tree.Statement) -> bo
         and isinstance(following, tree.FunctionDef)
         and continues(item, following)
     )
-
-
-def as_expression(source: Source) -> Source:
-    """Parenthesize an input that is a closure, so that `fn x -> …` does not parse as a
-    definition.
-    """
-    text = source.text.strip()
-    if re.match(r"fn\b", text) and parse(source)[1]:
-        closed = Source(source.path, f"({text})")
-        if not parse(closed)[1]:
-            return closed
-    return source
 
 
 def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Diagnostic]]:

@@ -11,7 +11,7 @@ from meshc.diagnostics import limited, render
 from meshc.discovery import InputFile, ProjectError
 from meshc.source import Source
 from meshc.tools.repl.input import Lines
-from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
+from meshc.tools.repl.input_parsing import DISPLAY_PATH
 from meshc.tools.repl.session import Prepared, Session
 from meshrt.cluster.repl.evaluation import Job, Outcome
 from meshrt.system.crash_mode import shows_tracebacks
@@ -141,7 +141,7 @@ class Shell:
 
     async def evaluate(self, text: str) -> bool:
         """Evaluate an input and print its value or error. Return whether it succeeded."""
-        source = as_expression(Source(DISPLAY_PATH, text))
+        source = Source(DISPLAY_PATH, text)
         self._stopped = False
         try:
             parts = self.session.parts(source)

@@ -1,4 +1,4 @@
-"""Detection of names that are bound twice in the patterns of one clause or arm (E0023).
+"""Detection of names that a clause or arm binds twice (E0023), and of repeated fields (W0023).
 
 Without this check, one of the two values would be silently lost.
 """
@@ -28,6 +28,23 @@ def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
                     labels=[Label(earlier, "first bound here")],
                     helps=["rename one of them; to require equal values, use a guard"],
                 )
+
+
+def check_fields_once(cx: Context, fields: Iterable[tuple[str, Span]], place: str) -> None:
+    """Warn of every field that occurs again in an update or a struct pattern, the `place`."""
+    first: dict[str, Span] = {}
+    for name, span in fields:
+        earlier = first.setdefault(name, span)
+        if earlier is not span:
+            cx.error(
+                "W0023",
+                f"field `{name}` occurs twice in this {place}",
+                span,
+                label="given again here",
+                labels=[Label(earlier, "first given here")],
+                helps=["remove one of them"],
+                warning=True,
+            )
 
 
 def _pattern_bindings(cx: Context, pattern: tree.Node) -> list[tuple[str, Span]]:

@@ -14,6 +14,7 @@ from meshc.types.constraints.traits import bound_names, note_implicit
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.blocks import infer_block, is_never
 from meshc.types.expressions.duplicate_bindings import check_bound_once
+from meshc.types.expressions.loop_variables import check_loop_names, check_loop_pattern
 from meshc.types.expressions.lost_updates import check_while
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import pattern_bindings
@@ -69,10 +70,14 @@ def infer_for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
 
         waiting = Deferred(iterable, tuple(items), partial(_iterate, cx, node, items), default)
         cx.wait(waiting, node.iterable.span, items[:1])
+    check_loop_names(cx, node, items[0])
     if node.pattern is not None:
+        errors = cx.errors
         check_bound_once(cx, [node.pattern])
         origin = Origin(node.iterable.span, "its items have type {}", items[0])
         inner.names.update(pattern_bindings(cx, node.pattern, items[0], origin))
+        if cx.errors == errors:
+            check_loop_pattern(cx, node, node.pattern)
     if node.guard is not None:
         expect_bool(cx, node.guard, infer(cx, inner, node.guard), "filter")
     if is_dropped(hint):

@@ -1,11 +1,12 @@
-"""Detection of pattern variables that were meant as comparisons (E0010, W0017).
+"""Detection of pattern variables that were meant as comparisons or types (E0010, W0017).
 
     let ref = Process.monitor(worker)
     receive do
       (:down, ref, _, _) -> ()        # matches the exit of every process
     end
 
-The checks apply where a pattern selects code: in an arm, and in one of several clauses.
+The checks apply where a pattern selects code: in an arm, and in one of several clauses. A
+parameter such as `n :: int` is a list pattern, and is checked in every clause.
 """
 
 from collections.abc import Iterator, Sequence
@@ -15,6 +16,7 @@ from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.annotations import find_type
 from meshc.types.declarations.call_graph import mentions
 from meshc.types.declarations.declarations import names_variant, pattern_names
 from meshc.types.environment.declarations import GlobalInfo
@@ -24,6 +26,10 @@ from meshc.types.terms.term import ERROR, TFun, Type, all_subterms, monotype, pr
 lazy from meshc.diagnostics.other_language_names import help_for_name
 
 _FOREIGN_LITERALS: Final = ("null", "undefined")
+_LOWERCASE_TYPES: Final = {
+    "str": "String",
+    **{name.lower(): name for name in ("Int", "Float", "String", "Bool")},
+}
 
 
 def check_arm_variables(cx: Context, outer: Env, arm: tree.Arm) -> None:
@@ -33,7 +39,11 @@ def check_arm_variables(cx: Context, outer: Env, arm: tree.Arm) -> None:
 
 
 def check_clause_variables(cx: Context, outer: Env, clauses: Sequence[tree.Clause]) -> None:
-    """Check the variables of the typed clauses of a function or closure, if there are several."""
+    """Check the variables of the typed clauses of a function or closure."""
+    for clause in clauses:
+        for param in clause.params:
+            if isinstance(param.pattern, tree.PCons) and param.annotation is None:
+                _check_rest(cx, outer, param.pattern.tail, clause)
     if len(clauses) == 1:
         return
     variables = [
@@ -47,6 +57,31 @@ def check_clause_variables(cx: Context, outer: Env, clauses: Sequence[tree.Claus
         # Clauses often repeat the name of a parameter that only some of them read.
         if variable.name[0].isupper() or names.count(variable.name) == 1:
             _check_variable(cx, outer, variable, clause)
+
+
+def _check_rest(cx: Context, outer: Env, rest: tree.Pattern, clause: tree.Clause) -> None:
+    """Report the rest of a list in a parameter if it is meant as a type: `int` or `[Int]`."""
+    match rest:
+        case tree.PList(_, [tree.PName(_, name) as item]) if item not in cx.refs:
+            if not name[0].isupper():
+                return
+            advice = f"the type of a list is written `List<{name}>`"
+        case tree.PName(_, name) if name in outer.frame.type_params or find_type(cx, (name,)):
+            advice = f"put a lowercase type in parentheses: `({name})`"
+        case tree.PName(_, name) if name in _LOWERCASE_TYPES:
+            advice = f"the type is called `{_LOWERCASE_TYPES[name]}`"
+        case _:
+            return
+    readers = [clause.body] if clause.guard is None else [clause.guard, clause.body]
+    if all(read != name for read, _ in mentions(readers)):
+        cx.error(
+            "W0017",
+            f"`{name}` is a new variable, not a type",
+            rest.span,
+            label="after `::`, this matches the rest of a list",
+            helps=[advice],
+            warning=True,
+        )
 
 
 def _variables(cx: Context, pattern: tree.Pattern) -> Iterator[tree.PName]:

@@ -17,6 +17,7 @@ from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.declarations.annotations import declared_struct
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.scopes import Env
+from meshc.types.expressions.duplicate_bindings import check_fields_once
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune, substitute
 lazy from meshc.types.resolution.trait_methods import library_trait, methods_of
@@ -108,6 +109,7 @@ def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None
 
 
 def infer_struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | None) -> Type:
+    check_fields_once(cx, ((field.name, field.name_span) for field in node.fields), "update")
     base = infer(cx, env, node.base, hint)
     pruned = prune(base)
     if isinstance(pruned, TVar):

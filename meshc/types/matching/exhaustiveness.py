@@ -82,20 +82,27 @@ def check_state_pattern(
     cx: Context, pattern: tree.Pattern, state: Type, noun: str = "state"
 ) -> None:
     """Report a well-typed pattern between a handler's bars if some value does not match it."""
-    if is_irrefutable(cx, pattern):
-        return
-    shapes = Shapes(cx.refs, cx.world.modules.__getitem__)
-    decision = _decide(shapes, [[pattern]], [None])
-    if decision is None or decision.failures:
-        rows = missing_patterns(shapes, decision, 1) if decision else [["_"]]
+    if missing := unmatched_by(cx, pattern):
         bars = "state" if noun == "state" else "state, names"
         cx.error(
             "E0012",
             f"this pattern does not match every {noun} of type {show(state)}",
             pattern.span,
-            label=f"missing: {', '.join(row[0] for row in rows)}",
+            label=f"missing: {', '.join(missing)}",
             helps=[f"name the {noun}, as in `|{bars}|`, and match it with `case`"],
         )
+
+
+def unmatched_by(cx: Context, pattern: tree.Pattern) -> list[str]:
+    """Return patterns for the values that a well-typed pattern does not match, if there are any."""
+    parts = pattern.items if isinstance(pattern, tree.PTuple) else (pattern,)
+    if all(is_irrefutable(cx, part) for part in parts):
+        return []
+    shapes = Shapes(cx.refs, cx.world.modules.__getitem__)
+    decision = _decide(shapes, [[pattern]], [None])
+    if decision is None:
+        return ["_"]
+    return [row[0] for row in missing_patterns(shapes, decision, 1)] if decision.failures else []
 
 
 def _decide(

@@ -67,7 +67,9 @@ def _string(quote: str, kind: str) -> Rule:
         {"include": "#interpolation"},
     ]
     name = f"string.quoted.{kind}.mesh"
-    return {"begin": quote, "end": quote, "name": name, "patterns": inside}
+    # The last three quotes of a longer run close a heredoc.
+    end = '"{3,}' if kind == "triple" else quote
+    return {"begin": quote, "end": end, "name": name, "patterns": inside}
 
 
 def _interpolation() -> Rule:
@@ -127,6 +129,9 @@ def _declarations() -> list[Rule]:
         _parts(r"^\s*(child)(?=\s+[a-z_]\w*\s+do\b)", "keyword.declaration"),
         _parts(r"\b(receive)\s+(matching)\b", "keyword.operator", "keyword.operator"),
         _parts(r"\b(spawn)\s+(grouped)\b", "keyword.operator", "keyword.operator"),
+        _parts(
+            rf"(?<=:: )({'|'.join(token_classes.OWNERSHIP)})(?= +[A-Z(])", "keyword.declaration"
+        ),
         _parts(r"\b(deriving)(?=\s*\()", "keyword.declaration"),
         _parts(r"\b(watch)(?=\s+[A-Z])", "keyword.declaration"),
         _parts(r"^\s*(from)(?=\s+[A-Z])", "keyword.control"),

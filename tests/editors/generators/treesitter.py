@@ -13,7 +13,7 @@ _SOFT_KEYWORDS: Final = {
     "(block)": token_classes.AROUND_TESTS,
     "(identifier) . (block)": ("child",),
     "(parentheses)": ("deriving",),
-    "(type)": ("from", "as", "watch"),
+    "(type)": ("from", "as", "watch", *token_classes.OWNERSHIP),
     "(identifier)": ("as",),
 }
 """The soft keywords, keyed by the query pattern that must follow them."""

@@ -49,6 +49,7 @@ def syntax() -> str:
         ("Operator", r"\%(\<receive\s\+\)\@<=matching"),
         ("Operator", r"\%(\<spawn\s\+\)\@<=grouped"),
         ("Declaration", r"\<watch\ze\s\+\u"),
+        ("Declaration", rf"\%(:: \)\@<={_any(token_classes.OWNERSHIP)}\ze \+[A-Z(]"),
         ("Declaration", r"\<deriving\ze\s*("),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.TESTS)}\)\ze\s*(.*)\s*do\>"),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.AROUND_TESTS)}\)\ze\s\+do\>"),
@@ -77,7 +78,7 @@ def syntax() -> str:
         "syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained "
         "contains=TOP",
         'syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole',
-        'syntax region meshText start=+"""+ end=+"""+ contains=meshEscape,meshHole',
+        r'syntax region meshText start=+"""+ end=+"\{3,}+ contains=meshEscape,meshHole',
         "syntax sync fromstart",
         *(f"highlight default link mesh{group} {style}" for group, style in LINKS.items()),
         'let b:current_syntax = "mesh"',
