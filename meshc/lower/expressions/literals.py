@@ -165,13 +165,17 @@ def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
 
 
 def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.expr:
-    base, *values = f.values([node.base, *(init.value for init in node.fields)], out)
-    ref = _struct_of(f, node.base)
+    operands = f.values([node.base, *(init.value for init in node.fields)], out)
     field_names = [init.name for init in node.fields]
+    if len(set(field_names)) < len(field_names):
+        # A repeated field keeps its last value, but the earlier ones are still evaluated.
+        f.save(operands, out)
+    base, *values = operands
+    ref = _struct_of(f, node.base)
     if ref is None:
         update = f.module.names.import_name("meshrt.values", "update", "update_struct")
-        named = list(zip(map(slot_name, field_names), values, strict=True))
-        return f.py.call(update, [base], named)
+        named = dict(zip(map(slot_name, field_names), values, strict=True))
+        return f.py.call(update, [base], list(named.items()))
     base = f.spill(base, out, "base")
     base_fields = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
     arguments = _arguments(f, ref, field_names, values, base_fields, out)

@@ -123,8 +123,6 @@ class _Names:
         if self.is_defined(i):
             return True
         if kind in _CONSTANTS:
-            if (before, after) == ("for", "in"):
-                return True
             if before == "NL" and after == "::" and self.in_struct(i):
                 return True
             return word == "self" and self.binds_self(i)

@@ -47,6 +47,29 @@ def check_fields_once(cx: Context, fields: Iterable[tuple[str, Span]], place: st
             )
 
 
+def check_pattern_fields(cx: Context, pattern: tree.PStruct) -> None:
+    """Warn of the repeated fields of a struct pattern, and reject two tests of one field."""
+    tested: set[str] = set()
+    others = []
+    for name, part in pattern.fields:
+        if _only_binds(cx, part) or name not in tested:
+            others.append((name, part.span))
+        else:
+            message = f"field `{name}` is matched against two patterns"
+            cx.error("E0009", message, part.span, label="second pattern", helps=["keep only one"])
+        if not _only_binds(cx, part):
+            tested.add(name)
+    check_fields_once(cx, others, "pattern")
+
+
+def _only_binds(cx: Context, pattern: tree.Pattern) -> bool:
+    while isinstance(pattern, tree.PAs):
+        pattern = pattern.pattern
+    if isinstance(pattern, tree.PName):
+        return not names_variant(cx, pattern.name)
+    return isinstance(pattern, tree.PWildcard)
+
+
 def _pattern_bindings(cx: Context, pattern: tree.Node) -> list[tuple[str, Span]]:
     """Return the names that a pattern binds. For an or-pattern, use its first alternative."""
     if isinstance(pattern, tree.PName):

@@ -28,7 +28,7 @@ from meshc.types.environment.declarations import (
     VariantInfo,
 )
 from meshc.types.environment.scopes import Env
-from meshc.types.expressions.duplicate_bindings import check_fields_once
+from meshc.types.expressions.duplicate_bindings import check_pattern_fields
 from meshc.types.resolution.shared_variants import report_ambiguous_variant, variant_for
 from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import (
@@ -344,7 +344,7 @@ def _check_variant(
 def _check_struct(
     cx: Context, pattern: tree.PStruct, expected: Type, bindings: Binding, origin: Origin | None
 ) -> None:
-    check_fields_once(cx, ((name, part.span) for name, part in pattern.fields), "pattern")
+    check_pattern_fields(cx, pattern)
     info = declared_struct(cx, *pattern.path)
     if info is None:
         name = pattern.path[-1]

@@ -25,6 +25,7 @@ class Expressions(Patterns):
             *(["operator"] * 3),
             *("division", "negate", "if", "case", "tuple_case", "option_case", "list_case"),
             *("call", "pipe", "closure", "length", "reduce", "closures", "nested"),
+            "list_parameter",
             *self.more_kinds,
         ]
         kind = self.random.choice(choices)
@@ -130,6 +131,29 @@ class Expressions(Patterns):
             return call
 
         return Expr(text, make)
+
+    def _int_list_parameter(self, names: Names, depth: int) -> Expr:
+        """Call a closure that starts a statement, and whose parameter is a list pattern."""
+        items = self.expression(names, "List", depth)
+        inner = names.child(in_loop=False, result="Int")
+        inner.add("head", "Int")
+        inner.add("more", "List")
+        body = self.expression(inner, "Int", depth)
+        pattern = self.random.choice(
+            ["head :: more", "head :: more as _all", "head | head :: more"]
+        )
+        annotation = self.random.choice(["", "borrow ", "consume "]) + "List<Int>"
+        closure = f"fn {pattern} :: {annotation} -> {body.text} | [] -> 0 end"
+
+        def run(scope: Scope) -> Any:
+            if not (value := items.run(scope)):
+                return 0
+            try:
+                return body.run({**scope, "head": value[0], "more": value[1:]})
+            except EarlyReturn as returned:
+                return returned.value
+
+        return Expr(f"((fn do\n{closure}\nend)()({items.text}))", run)
 
     def _int_closure(self, names: Names, depth: int) -> Expr:
         known = names.by_type.get("Closure")

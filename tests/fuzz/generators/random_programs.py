@@ -28,7 +28,7 @@ class _Programs(Lists):
         """Return the source of a program and its expected output."""
         if self.random.random() < 0.7:
             self.declare_types()
-            self.more_kinds = ("field", "method", "method", "shape_case")
+            self.more_kinds = ("field", "method", "method", "shape_case", "pair_loop")
         for number in range(self.random.randint(2, 4)):
             self._function(number)
         for number in range(self.random.randint(0, 2)):

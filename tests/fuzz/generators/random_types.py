@@ -122,6 +122,14 @@ class Types(Pipes):
         at = self.random.choice([1, 2])
         return Expr(f"({pair.text}).{('left', 'right')[at - 1]}", lambda scope: pair.run(scope)[at])
 
+    def _int_pair_loop(self, names: Names, depth: int) -> Expr:
+        pair = self.expression(names, "Pair", depth)
+        at = self.random.choice([1, 2])
+        field = ("left", "right")[at - 1]
+        pattern = self.random.choice(["Pair { @: with }", "Pair { @: _ as with } as _whole"])
+        loop = f"for {pattern.replace('@', field)} in [{pair.text}] do\nwith\nend"
+        return Expr(f"List.head({loop})", lambda scope: pair.run(scope)[at])
+
     def _int_method(self, names: Names, depth: int) -> Expr:
         if not self.methods:
             return self._int_say(names, depth)

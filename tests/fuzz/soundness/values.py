@@ -268,6 +268,17 @@ class ValueGenerator(ProgramGenerator):
             variable = self.let(result, self.spell_call(name, args))
             self.lines.append(self.show([Variable(variable, result)]))
 
+    def parameters_scene(self) -> None:
+        """Pass a value through list patterns in parameters, and through a pattern in a loop."""
+        type_ = self.simple_type()
+        value, name = self.let(type_), self.fresh("f")
+        modifier = self.rng.choice(["", "borrow ", "consume "])
+        rest = self.rng.choice(["_", "more", "[]", "more as all"])
+        first = f"head :: {rest} :: {modifier}List<{type_}>"
+        self.lines.append(f"let {name} = fn do\nfn {first} -> head | _ -> {value} end\nend")
+        loop = f"for (_, cond) as trap in [(0, {name}()([{value}]))] do\ncond\nend"
+        self.lines.append(self.show([Variable(self.let(type_, f"List.head({loop})"), type_)]))
+
     def json_scene(self) -> None:
         """Pass text and documents through a function into a document, and read them back."""
         type_ = self.rng.choice([STRING, JSON, JSON])

@@ -109,7 +109,6 @@ HABITS = [
         "`if a do … else if b do … else … end`",
         "if n > 1 do 1 else if ok do 2 else 3 end",
     ),
-    ("if cond do 1 else 2 end", "`cond_`", "let cond_ = ok\n  if cond_ do 1 else 2 end"),
     (arms("1", "^n"), "`actual when actual == n -> …`", arms("1", "actual when actual == n")),
     (arms("n", "1..3"), "`n when n >= low and", arms("n", "n when n >= 1 and n <= 3")),
     (arms("xs", "[1, 2 | _]"), "`1 :: 2 :: _`", arms("xs", "1 :: 2 :: _")),

@@ -36,6 +36,8 @@ def test_values_are_printed_with_their_types(tmp_path: Path) -> None:
         "(:ok, 1)": "(:ok, 1) :: (Atom, Int)",
         '["a\\n"]': '["a\\n"] :: List<String>',
         "fn x -> x + 1 end": "<fn/1> :: (Int) -> Int",
+        "fn Some(n) -> n | None -> 0 end": "<fn/1> :: (Option<Int>) -> Int",
+        "fn n :: _ when n > 0 -> n | _ -> 0 end": "<fn/1> :: (List<Int>) -> Int",
         'println("hi")': "hi",
         "let n = 5": "Defined: n :: Int",
         "n": "5 :: Int",

@@ -86,7 +86,6 @@ def test_reserved_word_as_a_name_is_one_error(word: str) -> None:
         ("true", "let"),
         ("nil", "let"),
         ("nil", "parameter"),
-        ("true", "loop"),
     ],
 )
 def test_constant_as_a_name_is_one_error(word: str, position: str) -> None:

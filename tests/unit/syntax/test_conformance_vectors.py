@@ -8,6 +8,7 @@ import pytest
 from tests.unit.syntax.tree_dump import dumped, messages
 
 ACCEPTED = [
+    "struct S do table :: String end",
     "let a = 1 let b = 2",
     "let a=1;let b=2;",
     "let a = b⏎ |> c",
@@ -111,7 +112,6 @@ REJECTED = [
     "pub @cluster fn f() = 1",
     "@cluster() fn f() = 1",
     "struct S do a :: Int, b :: Int end",
-    "struct S do table :: String end",
     "type T do A | B end",
     "type T = A | B",
     "impl I for T<Int> do end",

@@ -143,7 +143,7 @@ CLOSURES = [
     ("let f = fn x -> fn y -> x end end", "fn{(x) -> {fn{(y) -> {x}}}}"),
     ("let f = fn _ -> 1 end", "fn{(_) -> {1}}"),
     ("let f = fn a | b -> 1 end", "fn{((a | b)) -> {1}}"),
-    ("let f = fn(h :: tail) -> 1 end", "fn{(h :: tail) -> {1}}"),
+    ("let f = fn(h :: tail) -> 1 end", "fn{((h :: tail)) -> {1}}"),
 ]
 
 
@@ -273,7 +273,7 @@ BAD_EXPRESSIONS = [
     ("x |1> f()", "`|1>` is not a pipe: slot numbers start at 2"),
     ("x |0> f()", "`|0>` is not a pipe: slot numbers start at 2"),
     ("x.end", "`end` is a reserved word and cannot be used after `.`"),
-    ("for Some(a) in ps do a end", "expected a loop variable, `(a, b)` or `{key, value}`"),
+    ("for a of ps do a end", "expected `in`, found `of`"),
     (
         "if f(g() do 1 end) do 2 end",
         "a trailing closure is not allowed in the header of `if`",

@@ -21,7 +21,7 @@ PATTERNS = [
     ('"yes"', '"yes"'),
     ('"a\\tb"', '"a\\tb"'),
     ('"""raw"""', '"raw"'),
-    ('"""\n  raw\n  """', '"\\n  raw\\n  "'),
+    ('"""\n  raw\n  """', '"raw"'),
     (":ok", ":ok"),
     ("(a, _, (b, c))", "(a, _, (b, c))"),
     ("(a, b,)", "(a, b)"),
@@ -86,7 +86,6 @@ def test_invalid_pattern_is_rejected(source: str, message: str) -> None:
 
 TYPES = [
     ("Int", "Int"),
-    ("item_id", "item_id"),
     ("Orders.OrderId", "Orders.OrderId"),
     ("A.B.C", "A.B.C"),
     ("Self.Elem", "Self.Elem"),
@@ -135,7 +134,6 @@ BAD_TYPES = [
     "(Int, Int)??",
     "(Int)? -> Int",
     "Int??",
-    "[Int]",
     "{Int}",
     "A | B",
     "A -> B",

@@ -3,5 +3,5 @@ fn f(end, match) = end
 fn main() do
   let json = 1
   let in = 2
-  println(trait)
+  println(struct)
 end

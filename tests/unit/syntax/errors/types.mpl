@@ -1,4 +1,4 @@
-fn a(x :: [Int]) = x
+fn a(x) -> [Int] = x
 fn b(x: Int) = x
 fn c(x :: Int??) = x
 fn d(x :: (Int, Int)??) = x

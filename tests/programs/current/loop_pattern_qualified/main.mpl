@@ -1,0 +1,7 @@
+import Kitchen
+
+fn main() do
+  for Kitchen.Cup { size } in Kitchen.cups() do
+    println("${size}")
+  end
+end
