@@ -15,6 +15,8 @@ loaded.
 """
 
 import os
+lazy import re
+lazy from copy import copy
 
 from meshc import MANIFEST as MANIFEST
 from meshc import PACKAGES
@@ -113,8 +115,9 @@ class InputFile:
         """Return a package's file with the package's name in its path. Return any other as is."""
         if self.package is None or PACKAGE_SEPARATOR in self.relative:
             return self
-        relative = f"{self.package.name}{PACKAGE_SEPARATOR}{self.relative}"
-        return InputFile(relative, self.display_path, self.data, self.package)
+        file = copy(self)
+        file.relative = f"{self.package.name}{PACKAGE_SEPARATOR}{self.relative}"
+        return file
 
 
 class Inputs:
@@ -162,7 +165,7 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
             paths = (parts for parts in _modules(package.root) if parts != MAIN)
             files += [_read_input(package.root, parts, package) for parts in paths]
         if files and files[-1].package is not None:
-            files = _with_unique_names(files)
+            files = with_unique_names(files)
         return Inputs(path, False, manifest, files)
     if not os.path.exists(path):
         kind = "File" if path.endswith(".mpl") else "Project directory"
@@ -240,7 +243,7 @@ def _marks_project(path: str, start: str) -> bool:
         return False
 
 
-def _with_unique_names(files: list[InputFile]) -> list[InputFile]:
+def with_unique_names(files: list[InputFile]) -> list[InputFile]:
     """Qualify each file of a package whose module name another package or the project has too."""
     names = [module_name(file.relative) for file in files]
     owners: dict[str, set[Package | None]] = {}
@@ -261,6 +264,7 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
     places.update((package, package.root) for package in _packages_of(root, _manifest(root)))
     files = [file]
     seen: set[tuple[Package | None, str]] = {(None, file.relative)}
+    public_blocks: dict[Package | None, dict[str, tuple[str, ...]]] = {}
     for importer in files:
         for module in imported_by(importer.data):
             named = [package for package in places if package and package.name == module[0]]
@@ -270,6 +274,10 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                 if (parts := _path_of(place, module[len(named) :]))
                 and not (package and parts == MAIN)
             }
+            name = ".".join(module[len(named) :])
+            if not paths and name not in _blocks_in(importer.data, ""):
+                public_blocks = public_blocks or {p: _public_blocks(places[p], p) for p in places}
+                paths = {p: blocks[name] for p, blocks in public_blocks.items() if name in blocks}
             steps = {package: distance(importer.package, package) for package in paths}
             for package, parts in paths.items():
                 is_imported = package in named if named else steps[package] == min(steps.values())
@@ -285,6 +293,30 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                     )
                     files.append(imported.with_package_prefix() if len(paths) > 1 else imported)
     return sorted(files, key=lambda imported: imported.relative.split("/"))
+
+
+def _public_blocks(root: str, package: Package | None) -> dict[str, tuple[str, ...]]:
+    """Return the path components of the file of each `pub module` below `root`, by its name."""
+    try:
+        return {
+            name: parts
+            for parts in _modules(root)
+            if not (package and parts == MAIN)
+            for name in _blocks_in(_read_input(root, parts).data, r"pub\s+")
+        }
+    except ProjectError:
+        # The import may be that of a standard library module, which needs no other file.
+        return {}
+
+
+def _blocks_in(data: bytes, prefix: str) -> list[str]:
+    """Return the names of a file's module blocks that follow the regular expression `prefix`.
+
+    Like `imported_by`, this can have false positives.
+    """
+    if b"module" not in data:
+        return []
+    return re.findall(rf"\b{prefix}module\s+([\w.]+)\s+do\b", decode_lines(data, "replace"))
 
 
 def imported_by(data: bytes) -> list[list[str]]:

@@ -7,11 +7,12 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
 from meshc.bindings.exceptions import error_types
 from meshc.bindings.names import hidden_builtins, module_path, public_names
-from meshc.discovery import Inputs
+from meshc.discovery import MAIN, Inputs, module_name
 from meshc.effects import Effects, Unit, bound_to_processes
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import plan
 from meshc.lower.pyast.names import Globals, slot_name
+from meshc.modules.blocks import split_inputs
 from meshc.modules.naming import ENTRY, python_name
 from meshc.syntax import tree
 from meshc.syntax.soft_keywords import is_test_file
@@ -29,13 +30,15 @@ def bindings(effects: Effects, inputs: Inputs, package: str) -> Iterator[tuple[s
 
     The blocking ones are in `package`, and the async ones in `package.aio`.
     """
-    relative = {file.display_path: file.relative for file in inputs.files}
+    relative = {module_name(file.relative): file.relative for file in split_inputs(inputs).files}
+    # This is the name of a `main.mpl` that is not the entry file.
+    relative.setdefault(f"{ENTRY}.{ENTRY}", MAIN[0])
     unique = Globals()
     modules = [*effects.modules.values()]
     places = {ENTRY: ""}
     for module in modules:
         if module.name != ENTRY:
-            places[module.name] = "." + unique.claim(module_path(relative[module.source.path]))
+            places[module.name] = "." + unique.claim(module_path(relative[module.name]))
     bound = effects.bound or bound_to_processes(modules, effects)
     paths = {name: package + place for name, place in places.items()}
     errors = error_types(modules)

@@ -1,7 +1,8 @@
 """The modules that an import path refers to, which depend on the importer's package.
 
 An import refers to the nearest module with that name (`meshc.discovery.distance`). A path that
-starts with a package's name, such as `pricing.Utils`, refers to the module of that package.
+starts with a package's name, such as `pricing.Utils`, refers to the module of that package. A
+module block without `pub` exists only for the imports of its own file.
 """
 
 from collections.abc import Iterable
@@ -16,17 +17,36 @@ class Located(Protocol):
     path_name: str
     package: Package | None
 
+    @property
+    def private_to(self) -> str | None:
+        """The path of the only file that can import the module, or None if all files can."""
+
 
 class ImportPaths[M: Located]:
-    """An index of a program's modules by the paths that import them."""
+    """An index of a program's modules by the paths that import them.
 
-    def __init__(self, modules: Iterable[M]) -> None:
+    Of the private module blocks, it has only those in the file with the display path `file`.
+    """
+
+    def __init__(self, modules: Iterable[M], file: str | None = None) -> None:
+        self._all = [*modules]
+        self._views: dict[str | None, ImportPaths[M] | None] = {}
         self._modules: dict[str, list[M]] = {}
-        for module in modules:
+        for module in self._all:
+            if module.private_to not in (None, file):
+                self._views[module.private_to] = None
+                continue
             name = plain_name(module)
             self._modules.setdefault(name, []).append(module)
             if module.package is not None:
                 self._modules[f"{module.package.name}.{name}"] = [module]
+
+    def seen_from(self, file: str) -> ImportPaths[M]:
+        """Return the index for the imports of the file with the display path `file`."""
+        if file not in self._views:
+            return self
+        view = self._views[file] = self._views[file] or ImportPaths(self._all, file)
+        return view
 
     def everywhere(self, path: str) -> list[M]:
         """Return the modules of all packages that have the import path `path`."""

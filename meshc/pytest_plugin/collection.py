@@ -28,7 +28,7 @@ from meshc.syntax import parse
 from meshc.tools.testing.results import FileError, FileResult, TestResult
 from meshc.tools.testing.runner import Options, Runner
 from meshc.tools.testing.sometimes_calls import unreached_error
-from meshc.tools.testing.targets import project_modules, select, select_all
+from meshc.tools.testing.targets import own_files, project_modules, select, select_all
 from meshrt.system.terminal import escape_lines
 
 _RESULTS = pytest.StashKey[Path]()
@@ -109,7 +109,7 @@ class TestFile(pytest.File):
             root = select(str(self.path)).root
             paths = (_result_path(self.config, Path(file).absolute()) for file in select_all(root))
             results = [_decode(path.read_text(encoding="utf-8")) for path in paths]
-            files = [file for file in project_modules(root).files if file.package is None]
+            files = own_files(project_modules(root))
         except OSError, ValueError, ProjectError:
             # Another file has not finished.
             return ""

@@ -110,7 +110,12 @@ def _findings(
     analyses = workspace.analyses()
     if workspace.problem is not None:
         return [], workspace.problem
-    diagnostics += [finding for analysis in analyses.values() for finding in analysis.diagnostics]
+    # A file with module blocks has several analyses.
+    by_file: dict[str, list[Diagnostic]] = {}
+    for analysis in analyses.values():
+        by_file.setdefault(analysis.source.path, []).extend(analysis.diagnostics)
+    for findings in by_file.values():
+        diagnostics += sorted(findings, key=lambda d: (d.severity == "warning", d.span))
     if hints:
         for analysis in analyses.values():
             diagnostics += [

@@ -15,6 +15,7 @@ import trio
 from meshc import __version__
 from meshc.build.pipeline import package_code
 from meshc.discovery import InputFile, ProjectError, discover, project_root
+from meshc.modules.blocks import split_files
 from meshc.modules.project import package_name, python_setup, written_entry
 from meshc.reporting.reporter import Reporter
 from meshc.tools.repl.commands import command
@@ -176,7 +177,7 @@ def modules_of(root: str | None) -> list[InputFile]:
         return []
     inputs = discover(os.path.relpath(root))
     entry = written_entry(inputs)
-    return [file for file in inputs.files if file.relative != entry]
+    return [file for file in split_files(inputs.files) if file.relative != entry]
 
 
 def lines_for(completion: Complete) -> Lines:

@@ -2,6 +2,7 @@
 
 from parsimonious.nodes import Node
 
+from meshc.discovery import pascal_case
 from meshc.syntax import literals
 from meshc.syntax.builder.blocks import build_do_block, build_expression_block, build_guard
 from meshc.syntax.builder.context import TreeBuilder, rule
@@ -424,9 +425,17 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
 
 @rule("module")
 def _module(cx: TreeBuilder, n: Node) -> ModuleDef:
-    public, _, name, body = n.children
+    public, _, path, body = n.children
+    parts = cx.path(path)
+    name = ".".join(parts)
+    # The name must be one that a file could have. A part is empty only after a syntax error.
+    if all(parts) and not all(part[0].isupper() and "_" not in part for part in parts):
+        message = f"`{name}` cannot name a module: use words with capital letters, and no `_`"
+        cx.problem(path, message, help=f"write `{'.'.join(map(pascal_case, parts))}`")
     return ModuleDef(
-        *cx.header(n, name),
+        cx.span(n),
+        name if all(parts) else "",
+        cx.span(path),
         bool(public.children),
         build_do_block(cx, body),
         doc_comment(cx, n),

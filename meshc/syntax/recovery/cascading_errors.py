@@ -4,8 +4,8 @@ The AST of a file with syntax errors is incomplete. An error from a later pass i
 is in the same statement or line as a syntax error, or in a line that uses a name which that
 statement defines. All warnings in the file are suppressed. Other errors are still shown.
 
-An inline module or a definition in a block (E0092) is missing from the AST too. Any code may depend
-on its types, variants or impls without naming it, so it suppresses all later errors of its file.
+A definition in a block (E0092) is missing from the AST too. Any code may depend on its types,
+variants or impls without naming it, so it suppresses all later errors of its file.
 """
 
 import re

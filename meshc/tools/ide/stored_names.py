@@ -47,7 +47,9 @@ def keep_stored_name(
         is_stored = service.entity is not None and node.kind != "watch"
     else:
         modules = [
-            other.typed for name, other in workspace.analyses().items() if not is_test_file(name)
+            other.typed
+            for other in workspace.analyses().values()
+            if not is_test_file(other.source.path)
         ]
         type_name = symbol.owner if isinstance(node, _Member) else symbol.name
         is_stored = (symbol.module, type_name) in _stored_types(modules)

@@ -42,21 +42,27 @@ class Request:
         return parameter
 
     @cached_property
-    def view(self) -> View:
+    def file(self) -> View:
+        """The view of the document's own module."""
         return self.projects.view(self.get("textDocument", "uri", of=str))
+
+    @property
+    def view(self) -> View:
+        """The view of the module at the request's position."""
+        return self.file.at(self.offset)
 
     @property
     def offset(self) -> int:
         self.get("position", "line", of=int)
         self.get("position", "character", of=int)
-        return self.view.positions.offset(self.params["position"])
+        return self.file.positions.offset(self.params["position"])
 
     @property
     def span(self) -> Span:
         for end in ("start", "end"):
             self.get("range", end, "line", of=int)
             self.get("range", end, "character", of=int)
-        return self.view.positions.span(self.params["range"])
+        return self.file.positions.span(self.params["range"])
 
 
 def _references(request: Request) -> Any:
@@ -79,17 +85,19 @@ _HANDLERS: dict[str, Callable[[Request], Any]] = {
     "textDocument/definition": lambda r: definition(r.view, r.offset),
     "textDocument/typeDefinition": lambda r: type_definition(r.view, r.offset),
     "textDocument/references": _references,
-    "textDocument/documentHighlight": lambda r: highlights(r.view, r.offset),
+    "textDocument/documentHighlight": lambda r: highlights(r.file, r.offset),
     "textDocument/prepareRename": lambda r: prepare_rename(r.view, r.offset),
     "textDocument/rename": lambda r: rename(r.view, r.offset, r.get("newName", of=str)),
     "textDocument/signatureHelp": lambda r: signature_help(r.view, r.offset),
-    "textDocument/documentSymbol": lambda r: document_symbols(r.view),
-    "textDocument/foldingRange": lambda r: folding_ranges(r.view),
-    "textDocument/semanticTokens/full": lambda r: semantic_tokens(r.view),
-    "textDocument/inlayHint": lambda r: inlay_hints(r.view, r.span),
-    "textDocument/codeLens": lambda r: lenses(r.view),
-    "textDocument/codeAction": lambda r: actions(r.view, r.span, r.get("context")),
-    "textDocument/formatting": lambda r: formatting_edits(r.view),
+    "textDocument/documentSymbol": lambda r: document_symbols(r.file),
+    "textDocument/foldingRange": lambda r: folding_ranges(r.file),
+    "textDocument/semanticTokens/full": lambda r: semantic_tokens(r.file),
+    "textDocument/inlayHint": lambda r: [
+        hint for view in r.file.modules() for hint in inlay_hints(view, r.span)
+    ],
+    "textDocument/codeLens": lambda r: [lens for view in r.file.modules() for lens in lenses(view)],
+    "textDocument/codeAction": lambda r: actions(r.file.at(r.span.start), r.span, r.get("context")),
+    "textDocument/formatting": lambda r: formatting_edits(r.file),
     "textDocument/onTypeFormatting": lambda r: reindent_edits(r.view, r.offset),
     "workspace/symbol": _symbols,
 }

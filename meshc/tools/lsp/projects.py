@@ -3,7 +3,7 @@
 import os
 import sys
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import PureWindowsPath
 from urllib.parse import quote, unquote, urlsplit
 
@@ -65,7 +65,7 @@ class Project:
 
 @dataclass(slots=True, eq=False)
 class View:
-    """The context of a request: one file with its project, analysis and position converter."""
+    """The context of a request: one module with its project, analysis and position converter."""
 
     projects: Projects
     project: Project
@@ -79,6 +79,19 @@ class View:
     @property
     def uri(self) -> str:
         return self.projects.uri_of(self.analysis.source)
+
+    def modules(self) -> list[View]:
+        """Return this view of a file's own module, and a view of each of its module blocks."""
+        blocks = self.project.workspace.blocks(self.analysis)
+        return [self, *(replace(self, analysis=block) for block in blocks)]
+
+    def at(self, offset: int) -> View:
+        """Return the view of the module block around `offset`, or else this view of its file."""
+        for view in self.modules():
+            block = view.analysis.module.block
+            if block is not None and block.contains(offset):
+                return view
+        return self
 
 
 class Projects:

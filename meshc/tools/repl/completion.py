@@ -2,8 +2,8 @@
 
 import re
 
-from meshc.discovery import module_name
 from meshc.library_table import LIBRARY
+from meshc.modules.blocks import FilePart
 from meshc.modules.exports import exports_of, library_modules
 from meshc.source import Source
 from meshc.syntax import parse
@@ -54,7 +54,7 @@ def _members(session: Session, owner: str) -> list[tuple[str, str]]:
         return [(method.name, method.header) for method in library_methods(head[0])]
     for name, file in session.modules.items():
         if (name == binding.module) if binding else (name.rpartition(".")[2] == owner):
-            text = decode_lines(file.data, "replace")
-            exports = exports_of(parse(Source(module_name(file.relative), text))[0])
+            source = Source(file.display_path, decode_lines(file.data, "replace"))
+            exports = exports_of(file.parsed if isinstance(file, FilePart) else parse(source)[0])
             return [(public, "") for public in exports.public]
     return [(member.name, member.header) for member in library_members(owner)]

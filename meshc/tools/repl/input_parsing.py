@@ -1,6 +1,7 @@
 """Parsing of REPL inputs: completeness checks and splitting into statements."""
 
 from meshc.diagnostics.diagnostic import Diagnostic, SyntaxCause
+from meshc.modules.blocks import body_of, without_blocks
 from meshc.modules.nested_definitions import reject_nested_definitions
 from meshc.source import Source
 from meshc.syntax import parse, tree
@@ -16,7 +17,7 @@ NAMED = (
     *(tree.FunctionDef, tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef),
     *(tree.ActorDef, tree.ServiceDef, tree.SupervisorDef),
 )
-DEFINITIONS = (*NAMED, tree.ImplDef)
+DEFINITIONS = (*NAMED, tree.ImplDef, tree.ModuleDef)
 
 # The errors that a later line can fix, wherever they are.
 _OPEN = (SyntaxCause.UNCLOSED_BRACKET, SyntaxCause.UNTERMINATED_TOKEN)
@@ -68,7 +69,12 @@ def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Dia
     Consecutive definitions form one part. Every other statement is a separate part.
     """
     module, errors = parse(source)
-    module, misplaced = reject_nested_definitions(source, module, is_repaired=bool(errors))
+    blocks = (body_of(item) for item in module.items if isinstance(item, tree.ModuleDef))
+    misplaced = [
+        error
+        for body in (without_blocks(module), *blocks)
+        for error in reject_nested_definitions(source, body, is_repaired=bool(errors))[1]
+    ]
     parts: list[tuple[tree.Statement, ...]] = []
     for item in module.items:
         if isinstance(item, DEFINITIONS) and parts and isinstance(parts[-1][0], DEFINITIONS):

@@ -33,6 +33,16 @@ class CoveredFile:
     unsent: tuple[Branch, ...]
     """The `receive` arms that never matched a message."""
 
+    def merged(self, other: CoveredFile) -> CoveredFile:
+        """Return the coverage of two modules of one file."""
+        return CoveredFile(
+            self.text,
+            self.lines | other.lines,
+            self.reached | other.reached,
+            self.ways | other.ways,
+            tuple(sorted(self.unsent + other.unsent, key=lambda branch: branch.line)),
+        )
+
 
 def covered_file(
     source: Source, module: tree.Module, code: CodeType, hits: Iterable[int]

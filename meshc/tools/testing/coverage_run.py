@@ -19,6 +19,7 @@ from meshc.confinement import writable
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.naming import python_name
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.tools.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
 from meshc.tools.testing.targets import program_of
 from meshrt.system.terminal import escape_controls
@@ -83,11 +84,12 @@ def covered_files(
             modules = load(program_of(project, test)).modules
         except CompilationFailed, ProjectError:
             continue
-        files = {}
-        for module in (module for module in modules if not module.entry):
+        files: dict[str, CoveredFile] = {}
+        for module in (module for module in modules if not is_test_file(module.source.path)):
             path = os.path.realpath(module.source.path)
             code = codes[python_name(module.name)]
-            files[path] = covered_file(module.source, module.tree, code, hits[path])
+            covered = covered_file(module.source, module.tree, code, hits[path])
+            files[path] = files[path].merged(covered) if path in files else covered
         return files
     return {}
 

@@ -32,7 +32,7 @@ from meshc.tools.testing.events import Events
 from meshc.tools.testing.last_failed import ENTIRE_FILE, Failed
 from meshc.tools.testing.results import FileError, FileResult, TestResult
 from meshc.tools.testing.sometimes_calls import unreached_error
-from meshc.tools.testing.targets import program_of, snapshots_of
+from meshc.tools.testing.targets import own_files, program_of, snapshots_of
 from meshrt.system.terminal import apply_style, escape_controls, safe_line
 lazy from meshc.tools.testing.coverage_run import record_coverage
 lazy from meshc.tools.testing.sim_client import SimClient
@@ -171,8 +171,8 @@ class Runner:
 
     def check_modules(self, results: list[FileResult]) -> Iterator[FileResult]:
         """Report and yield each module with a `Sim.sometimes` that none of the tests reached."""
-        for file in self.project.files:
-            if file.package is None and (error := unreached_error(file, results)):
+        for file in own_files(self.project):
+            if error := unreached_error(file, results):
                 path = os.path.relpath(file.display_path)
                 result = FileResult(path, error=error)
                 self.report(result, Events(path, listing=False) if self.options.json else None)

@@ -15,6 +15,7 @@ from meshc.discovery import (
     project_root,
     read_file,
 )
+from meshc.modules.blocks import split_files, whole_file
 from meshc.modules.project import written_entry
 
 SNAPSHOTS = ".snap"
@@ -84,14 +85,19 @@ def orphaned_snapshots(path: str | None) -> list[str]:
 
 
 def project_modules(root: str) -> Inputs:
-    """Return the files of a project except its entry file, which each test file replaces.
+    """Return the modules of a project except its entry module, which each test file replaces.
 
     Raises ProjectError for an unreadable file or an invalid manifest.
     """
     inputs = discover(root)
     entry = written_entry(inputs)
-    inputs.files = [file for file in inputs.files if file.relative != entry]
+    inputs.files = [file for file in split_files(inputs.files) if file.relative != entry]
     return inputs
+
+
+def own_files(project: Inputs) -> list[InputFile]:
+    """Return the whole files of the result of `project_modules`, without those of packages."""
+    return [*dict.fromkeys(whole_file(file) for file in project.files if file.package is None)]
 
 
 def program_of(project: Inputs, file: str) -> Inputs:

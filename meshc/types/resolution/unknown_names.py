@@ -103,6 +103,8 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         owner = private_owner(cx, name)
         if owner is not None:
             return [owner]
+        if cx.scope.paths.get(name, cx.scope.name) != cx.scope.name:
+            return _import_or_qualifier_help(name)
         candidates += [*cx.scope.qualifiers, *library_modules()]
     if cx.source.text[node.span.end :].startswith("."):
         modules = (m for m in (*cx.scope.qualifiers, *library_modules()) if m.lower() == name)

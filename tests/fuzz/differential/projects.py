@@ -1,8 +1,9 @@
 """Differential check of projects: several modules, services and incremental edits.
 
-A random program is split into modules. Its optimized, incremental build must behave as its
-unoptimized build does. Some projects are then edited. Each edit keeps the signature of a function,
-but changes which values it shares, so code that the cache wrongly keeps prints something else.
+A random program is split into files and module blocks. Its optimized, incremental build must behave
+as its unoptimized build does. Some projects are then edited. Each edit keeps the signature of a
+function, but changes which values it shares, so code that the cache wrongly keeps prints something
+else.
 """
 
 import re
@@ -15,6 +16,7 @@ from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed, compile_program
 from meshc.build.program import Program
 from meshc.diagnostics import render
+from meshc.discovery import module_name
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.fuzz.differential.compare import Mismatch, Rejected
 from tests.fuzz.differential.generator import generate_program
@@ -28,6 +30,7 @@ from tests.support.builds import inputs_of
 type Sources = dict[str, str]
 
 _EDITED_SHARE = 0.3
+_BLOCKS_SHARE = 0.3
 _SUBSET_SHARE = 0.15
 _WAITING_SHARE = 0.25
 # With this function in place of `println`, every function and closure that prints may suspend.
@@ -63,6 +66,9 @@ def check_random_project(rng: Random) -> None:
     if rng.random() < _EDITED_SHARE:
         for _ in range(2):
             versions.append(edited(rng.choice([versions[0], versions[-1]]), rng))
+    if rng.random() < _BLOCKS_SHARE:
+        hosts = {name: rng.choice([*versions[0]]) for name in versions[0]}
+        versions = [with_blocks(sources, hosts) for sources in versions]
     disabled: list[str] = []
     if rng.random() < _SUBSET_SHARE:
         disabled = rng.sample(sorted(ALL_PASSES), rng.randint(1, len(ALL_PASSES) // 2))
@@ -103,6 +109,14 @@ def _with_private_functions(sources: Sources, rng: Random) -> Sources:
     # The clauses of one function have no annotations, and must agree.
     heads = re.compile(r"^pub (fn (\w+)(?=\(\w+ :: ))", re.MULTILINE)
     return {name: heads.sub(declare, text) for name, text in sources.items()}
+
+
+def with_blocks(sources: Sources, hosts: Mapping[str, str]) -> Sources:
+    """Turn each file into a module block in the file `hosts[name]`, unless it is a host itself."""
+    files = {name: text for name, text in sources.items() if name in ("main", *hosts.values())}
+    for name in (name for name in sources if name not in files):
+        files[hosts[name]] += f"\npub module {module_name(name)} do\n{sources[name]}\nend\n"
+    return files
 
 
 def edited(sources: Sources, rng: Random) -> Sources:

@@ -226,10 +226,10 @@ def test_errors_label_the_current_position_in_another_module() -> None:
 @pytest.mark.parametrize(
     ("text", "code"),
     [
-        ("module Kinds do\npub type Id = Int\nend\nfn f(id :: Kinds.Id) = id\n", "E0092"),
+        ("fn g() do\ntype Id = Int\nend\nfn f(id :: Id) = id\n", "E0092"),
         ("fn f() = missing(1 +)\n", "P0001"),
     ],
-    ids=["inline module", "syntax error"],
+    ids=["definition in a block", "syntax error"],
 )
 def test_follow_on_errors_are_suppressed_in_an_imported_module(text: str, code: str) -> None:
     inputs = inputs_of({"lib": text, "main": "import Lib\nfn main() = ()\n"})

@@ -138,7 +138,3 @@ def test_explain_rejects_an_unknown_code() -> None:
         "error: unknown code 'E0099'; did you mean `E0009`? `meshc explain` lists all codes\n"
     )
     assert "did you mean" not in meshc_explain("help").stderr
-
-
-def test_page_of_inline_modules_says_how_to_keep_stored_names() -> None:
-    assert '@stored("Main.Shapes.Circle")' in catalogue.page("E0092").text

@@ -1,4 +1,4 @@
-"""Inline modules and definitions in blocks get one error each, in every tool (E0092)."""
+"""Definitions in blocks get one error each, in every tool (E0092)."""
 
 from collections.abc import Callable
 
@@ -48,7 +48,9 @@ def test_definition_in_a_group_of_tests_has_one_error(block: str) -> None:
     assert [error.code for error in failure.value.diagnostics] == ["E0092"]
 
 
-@pytest.mark.parametrize("text", ["module Shapes do\nend", "if true do\ntype Id = Int\nend"])
+@pytest.mark.parametrize(
+    "text", ["module A do\nmodule B do\nend\nend", "if true do\ntype Id = Int\nend"]
+)
 def test_repl_reports_the_same_error(text: str) -> None:
     with pytest.raises(CompilationFailed) as failure:
         Session().parts(Source("<repl>", text))

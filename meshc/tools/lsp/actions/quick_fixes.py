@@ -219,7 +219,7 @@ def _write_fields(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
 def _add_pub(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to add `pub` to a private definition in another file."""
     name = view.text[slice(*diagnostic.span)]
-    for relative, analysis in view.project.workspace.analyses().items():
+    for analysis in view.project.workspace.analyses().values():
         for item in analysis.module.tree.items:
             is_private = getattr(item, "public", None) is False
             if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
@@ -228,20 +228,24 @@ def _add_pub(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
                 start = words.starts[words.before(cast(Any, item).name_span.start)]
                 edit = (Span(start, start), "pub ")
                 title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
-                yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
+                yield CodeAction(
+                    title, QUICK_FIX, [], diagnostic, {analysis.module.relative: [edit]}
+                )
 
 
 def _add_step(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to turn a function into a step, for each one between a workflow and its effect."""
     for label in diagnostic.labels:
         source = label.source or diagnostic.source
-        for relative, analysis in view.project.workspace.analyses().items():
+        for analysis in view.project.workspace.analyses().values():
             for function in analysis.typed.functions if analysis.source.path == source.path else ():
                 start, end = function.clauses[0].span.start, function.clauses[-1].span.end
                 if start <= label.span.start < end and not function.kind:
                     edit = (Span(start, start), "@step ")
                     title = f"Add `@step` to `{function.name}`"
-                    yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
+                    yield CodeAction(
+                        title, QUICK_FIX, [], diagnostic, {analysis.module.relative: [edit]}
+                    )
 
 
 def _derive(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:

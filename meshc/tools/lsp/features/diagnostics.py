@@ -18,7 +18,7 @@ _PAGES = Path(catalogue.__file__).parent / "pages"
 
 
 def findings(view: View) -> list[Diagnostic]:
-    """Return the errors, warnings and hints of a file."""
+    """Return the errors, warnings and hints of a module."""
     analysis = view.analysis
     hints = [*unused_names(analysis), *lost_messages(analysis), *call_cycle_hints(analysis)]
     return [*analysis.diagnostics, *hints]
@@ -26,7 +26,9 @@ def findings(view: View) -> list[Diagnostic]:
 
 def lsp_diagnostics(view: View) -> list[dict[str, Any]]:
     """Return a file's LSP diagnostics. A project-level error is placed at the start of the file."""
-    diagnostics = [_diagnostic(view, finding) for finding in findings(view)]
+    diagnostics = [
+        _diagnostic(view, finding) for module in view.modules() for finding in findings(module)
+    ]
     problem = view.project.problem or view.project.workspace.problem
     if problem is not None:
         nowhere = view.positions.range((0, 0))

@@ -51,7 +51,8 @@ def _locations(view: View, symbol: Symbol) -> list[dict[str, Any]] | None:
     if symbol.kind == "module" and symbol.module:
         for analysis in view.project.workspace.analyses().values():
             if analysis.scope.name == symbol.module:
-                return [projects.location(analysis.source, (0, 0))]
+                block = analysis.module.block
+                return [projects.location(analysis.source, block.name_span if block else (0, 0))]
     occurrences = list(places(view, symbol))
     for roles in ((DEFINITION,), ("implementation",)):
         defined = [(a, name) for a, name in occurrences if name.role in roles]
@@ -84,7 +85,7 @@ def references(view: View, offset: int, *, with_definition: bool) -> list[dict[s
 
 def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
     """Return the occurrences of the name at `offset` within the same file."""
-    name = view.analysis.names.at(offset)
+    name = view.at(offset).analysis.names.at(offset)
     if name is None:
         return None
     return [
@@ -92,7 +93,8 @@ def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
             "range": view.positions.range(occurrence.span),
             "kind": _WRITE if occurrence.role == DEFINITION else _READ,
         }
-        for occurrence in view.analysis.names.occurrences
+        for module in view.modules()
+        for occurrence in module.analysis.names.occurrences
         if occurrence.symbol == name.symbol
     ]
 

@@ -10,6 +10,7 @@ from meshc.tools.ide.supervision import child_summary
 from meshc.tools.lsp.projects import View
 
 _NAMED: dict[type, int] = {
+    tree.ModuleDef: 2,
     tree.FunctionDef: 12,
     tree.StructDef: 23,
     tree.SumDef: 10,
@@ -88,6 +89,8 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
             return node.children
         case tree.InterfaceDef() | tree.ImplDef():
             return node.methods
+        case tree.ModuleDef():
+            return node.body.statements
         case tree.TestBlock() if node.word == "describe":
             return node.body.statements
     return ()

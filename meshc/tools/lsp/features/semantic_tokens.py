@@ -25,7 +25,8 @@ def semantic_tokens(view: View) -> dict[str, Any]:
     data: list[int] = []
     line = character = 0
     end = 0
-    for name in view.analysis.names.occurrences:
+    names = [name for module in view.modules() for name in module.analysis.names.occurrences]
+    for name in sorted(names, key=lambda name: name.span):
         number = _NUMBERS.get(name.symbol.kind)
         if number is None or name.span.start < end:
             continue

@@ -1,10 +1,10 @@
 # Only the misplaced definitions are reported, and not the code that uses them.
-module PriceList do
-  pub struct Price do
-    cents :: Int
+fn prices() do
+  module PriceList do
+    pub struct Price do
+      cents :: Int
+    end
   end
-
-  pub fn free() = Price { cents: 0 }
 end
 
 fn main() do
@@ -22,5 +22,5 @@ fn main() do
     spawn(idle)
   end
   local()
-  println("${PriceList.free().cents} ${Yes} ${length("a")}")
+  println("${PriceList.Price { cents: 0 }.cents} ${Yes} ${length("a")}")
 end

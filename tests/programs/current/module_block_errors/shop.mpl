@@ -1,0 +1,2 @@
+module Tax do
+end

@@ -1,0 +1,3 @@
+module Tax do
+  pub fn rate() -> Int = 19
+end
