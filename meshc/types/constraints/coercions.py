@@ -25,6 +25,7 @@ from meshc.types.constraints.json_mixes import (
     is_json_or_text,
     is_valid_json,
 )
+from meshc.types.constraints.send_status import as_status
 from meshc.types.constraints.solver import Context, Pin
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.service_pids import instance_pairs, same_shape, widen
@@ -37,6 +38,7 @@ from meshc.types.terms.subtypes import (
     related_types,
 )
 from meshc.types.terms.term import (
+    INT,
     JSON,
     STRING,
     TCon,
@@ -84,6 +86,8 @@ def coerce(
         return None
     failure = cx.unify(expected, actual, span)
     if failure is None:
+        return None
+    if node is not None and prune(expected) == INT and as_status(cx, node, actual) is INT:
         return None
     is_body = prune(expected) == STRING and prune(actual) == _RESPONSE
     if not (is_body or are_related(failure.left, failure.right)):

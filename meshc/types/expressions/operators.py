@@ -6,6 +6,7 @@ from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, WATCH_HELP, number_help, type_label
 from meshc.types.constraints.json_mixes import infer_as_text, is_json_or_text
 from meshc.types.constraints.rule_table import infer
+from meshc.types.constraints.send_status import as_operand
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
@@ -21,6 +22,7 @@ from meshc.types.terms.term import (
     JSON,
     RANGE,
     STRING,
+    UNIT,
     TCon,
     Type,
     built_in_name,
@@ -83,6 +85,9 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         return RANGE
     if op == "::":
         return _cons_type(cx, node, left, right)
+    if left is UNIT or right is UNIT:
+        left = as_operand(cx, node.left, left, [node.right])
+        right = as_operand(cx, node.right, right, [node.left])
     if built_in_name(left) == "Never":
         left, right = right, left
     if op == "<>" and _concatenates_text(cx, node, left, right):

@@ -16,7 +16,7 @@ from meshrt.cluster.wire.outbox import NO_OUTBOX, SMALL_TERM
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.instrument import preemption_point
 from meshrt.process.core.message_types import without_type
-from meshrt.process.core.pid import Pid
+from meshrt.process.core.pid import Pid, SendStatus
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
 from meshrt.system.redaction import abbreviate
@@ -135,10 +135,20 @@ class RemotePid(Pid):
                 return
         self.router.send(self, message)
 
+    def send_status(self) -> SendStatus:
+        session = self.router.cluster.session_with(self.triple)
+        if session is None:
+            return SendStatus.NO_PROCESS if self._has_restarted() else SendStatus.NODE_UNAVAILABLE
+        return SendStatus.WRITE_FAILED if session.connection.closed else SendStatus.QUEUED
+
     def record_drop(self, site: str = "") -> None:
-        cluster, node = self.router.cluster, self.triple.node
-        has_restarted = node == cluster.name or cluster.sessions.find(node) is not None
+        has_restarted = self._has_restarted()
         record_dead_letter(self, "old_incarnation" if has_restarted else "not_connected", site)
+
+    def _has_restarted(self) -> bool:
+        """Return whether another incarnation of the node is known, given that this one is not."""
+        cluster, node = self.router.cluster, self.triple.node
+        return node == cluster.name or cluster.sessions.find(node) is not None
 
     def check(self, message: object) -> None:
         self.router.check(self, message)

@@ -20,6 +20,7 @@ from meshrt.cluster.remote.host import Host
 from meshrt.cluster.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge, TypedSend
 from meshrt.process.core.held_effects import RELEASING
 from meshrt.process.core.message_types import TypedMessage, portable, without_type
+from meshrt.process.core.pid import RejectedMessage, SendStatus
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -140,7 +141,13 @@ def require_sendable(host: Host, message: object) -> None:
     try:
         host.codec.encode(Send(0, 0, without_type(message)))
     except Exception as error:
-        raise Panic(unsendable_message(error)) from None
+        raise rejection(error) from None
+
+
+def rejection(error: Exception) -> RejectedMessage:
+    """Return the panic for a serialization error. Re-raise any other exception."""
+    status = SendStatus.TOO_LARGE if isinstance(error, TooLarge) else SendStatus.UNSENDABLE
+    return RejectedMessage(unsendable_message(error), status)
 
 
 def unsendable_message(error: Exception) -> str:

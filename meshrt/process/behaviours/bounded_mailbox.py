@@ -57,6 +57,11 @@ class BoundedMailbox(CustomMailbox):
         # Whether the message that `receive` is examining came from this queue.
         self._popped = False
 
+    def would_drop(self, message: object) -> bool:
+        """Return whether a `send` of `message` would exceed the limit now."""
+        process = self.process
+        return not process.waiting and process.unread >= self.limit and not self._keeps(message)
+
     def append(self, message: Any) -> None:
         unread = len(self) + len(self.process.skipped) - self.withdrawn
         if unread >= self.limit and not self._keeps(message):

@@ -13,7 +13,7 @@ from meshrt.cluster.clients.client.current import Client, current_client, exchan
 from meshrt.cluster.clients.client.isolation import reject_if_isolated
 from meshrt.cluster.clients.client.requests import Delivery, Outcome, Request
 from meshrt.cluster.remote import service_requests
-from meshrt.cluster.remote.sending import unsendable_message
+from meshrt.cluster.remote.sending import rejection
 from meshrt.cluster.remote.service_requests import HandlerName
 from meshrt.cluster.terms.codec import KEY_PID, CodecPool, TermCodec, UnknownType
 from meshrt.cluster.terms.key_pids import decode_key_pid, encode_key_pid
@@ -278,7 +278,7 @@ def encode(value: object) -> bytes:
     try:
         return _CODECS.pack(value)
     except Exception as error:
-        raise Panic(unsendable_message(error)) from None
+        raise rejection(error) from None
 
 
 def decode(data: object) -> Any:
