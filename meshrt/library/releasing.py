@@ -23,7 +23,7 @@ _NOT_WAITING: Final = frozenset(
 )
 
 # These do not wait, but no message could be delivered after them.
-_CLOSING: Final = frozenset({"exit", "Node.disconnect"})
+_CLOSING: Final = frozenset({"exit", "Node.disconnect", "Process.exit/1"})
 
 
 def releases_effects(function: LibraryFunction) -> bool:
@@ -31,4 +31,4 @@ def releases_effects(function: LibraryFunction) -> bool:
     name = function.name.partition("/")[0]
     if name in _NOT_WAITING or name.startswith(_COMPUTING):
         return False
-    return function.suspends or function.parks or name in _CLOSING
+    return function.suspends or function.parks or function.name in _CLOSING

@@ -7,6 +7,7 @@
     groups             the members of process groups on this node
     lifecycle          start-up, signal handling, shutdown and the exit status of a program
     shutdown_deadline  exits a program whose shutdown is stuck
+    shutdown_flag      the flag with which a program controls its own shutdown
     offline            runs a program's code in a command, without a scheduler
     cluster_functions  the registry of `@cluster` functions and clustered routes
     lazy_globals       evaluates top-level `let`s and imports Python packages on first use

@@ -18,11 +18,13 @@ from meshrt.system.terminal import apply_style, escape_controls
 from meshrt.values import Panic
 lazy from meshrt.durable.entities.testing import finish_test
 lazy from meshrt.process.api import PROCESSES, Process, scheduler, spawn
+lazy from meshrt.process.behaviours.delayed_messages import DELAYED_CALLS, cancel_delayed_calls
 lazy from meshrt.process.behaviours.service import Server
 lazy from meshrt.process.core.entity_runtime import ENTITIES
 lazy from meshrt.process.core.entry_points import code_of
 lazy from meshrt.process.core.reason import KILLED
 lazy from meshrt.process.observe.process_info import position, status
+lazy from meshrt.process.shutdown_flag import SHUTDOWN_FLAG
 lazy from meshrt.std.test_snapshots import keep
 
 __mesh_preemptible__ = True
@@ -94,7 +96,7 @@ def _run(
         _print(f"  {_apply_style(2, 'running:')} {display_name}")
     if ENTITIES.runtime is not None:
         ENTITIES.runtime.reset_test()
-    before = set(PROCESSES.values())
+    before, earlier_calls = set(PROCESSES.values()), set(DELAYED_CALLS)
     test.begin(record)
     begun = monotonic()
     process = spawn(_run_body, record, function, before)
@@ -125,6 +127,8 @@ def _run(
         for other in left:
             other.interrupt(KILLED)
         yield from _wait(me, left, 0)
+    cancel_delayed_calls(earlier_calls)
+    SHUTDOWN_FLAG.reset()
     scheduler.hooks.stop = stop
     test.begin(None)
     record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]

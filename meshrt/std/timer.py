@@ -1,12 +1,12 @@
 """`Timer`: sleeping, delayed and periodic messages, and a monotonic clock."""
 
-lazy from collections.abc import Generator
+lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
 from meshrt.system.uptime import uptime_ns
 lazy from meshrt.process.api import Pid, Process
-lazy from meshrt.process.behaviours.delayed_messages import cancel_timer, start_timer
+lazy from meshrt.process.behaviours.delayed_messages import cancel_timer, spawn_after, start_timer
 lazy from meshrt.process.core.unique_ids import new_id
 
 
@@ -33,6 +33,20 @@ def send_after(pid: Pid, ms: int, message: object) -> None:
              receive do message -> message end  # => "tea is ready"
     """
     _start(pid, ms, message, 0)
+
+
+@mesh("Timer.apply_after", "(Int, () -> T) -> ()", process=True)
+def apply_after(ms: int, function: Callable[[], object]) -> None:
+    """Call a function after `ms` milliseconds, in a new process without a link.
+
+    A negative delay counts as 0. The call cannot be cancelled, and keeps the program alive even if
+    the caller exits. It is lost if the node stops; a cast to an entity with `after:` is not.
+
+    Example: let me = self()
+             Timer.apply_after(10, fn -> send(me, "tea is ready") end)
+             receive do message -> message end  # => "tea is ready"
+    """
+    spawn_after(ms, function)
 
 
 @mesh("Timer.start", "(Pid<T>, Int, T) -> Int", process=True)

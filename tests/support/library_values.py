@@ -5,6 +5,7 @@ from typing import Any
 from meshrt.cluster.remote.remote_pid import RemotePid
 from meshrt.cluster.terms.codec import PidTriple
 from meshrt.library.types import LIBRARY_TYPES
+from meshrt.process.behaviours.channel import Channel, Policy
 from meshrt.process.observe.metrics import Metric
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
@@ -97,6 +98,7 @@ VALUES: dict[str, Any] = {
     "FormPart": FormPart("a", Some("a.txt"), "text/plain", b""),
     "BootstrapStatus": BootstrapStatus("standalone", "", "", 0),
     "Pid": RemotePid(PidTriple("a@h", 1, 2), None),
+    "Channel": Channel(1, 0, Policy.REJECT_NEWEST),
     "Request": Request(Head("GET", "/"), None),
     **{
         cls.mesh_name: cls(*cls.mesh_fields)

@@ -67,7 +67,7 @@ def _is_started(cx: Context, closure: tree.Closure) -> bool:
             return True
         if isinstance(node, tree.Call | tree.Pipe) and closure in node.args:
             library = library_name(cx.typed.name_target(node.callee))
-            return library.startswith(("Job.", "Process.spawn_link"))
+            return library.startswith(("Job.", "Process.spawn_link", "Timer.apply_after"))
     return False
 
 

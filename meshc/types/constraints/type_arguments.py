@@ -50,9 +50,10 @@ class TypeArguments:
             if consumes:
                 self._consumed.add(parameter)
             return
-        # A pid consumes its messages, and a project's type may contain functions or pids.
+        # A pid or a channel consumes values, and a project's type may contain functions or pids.
         if isinstance(parameter, TCon):
             consumes = consumes or is_address(parameter) or parameter.module is not None
+            consumes = consumes or parameter.built_in == "Channel"
         inputs = len(parameter.params) if isinstance(parameter, TFun) else 0
         for at, part in enumerate(children(parameter)):
             self.note_consumers(part, consumes=consumes or at < inputs)

@@ -22,7 +22,7 @@ from meshc.types.terms.unify import deeper, lower_level
 
 
 class Stateful(Constraint):
-    """Marker on a type whose values a process or a Python object may keep. Every type has it."""
+    """Marker on a type whose values a process, channel or Python object may keep. All have it."""
 
     __slots__ = ()
 

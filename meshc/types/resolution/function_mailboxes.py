@@ -58,6 +58,7 @@ INHERITED_HELP: Final = (
 _STARTING: Final = frozenset(
     {"HTTP", "Http", "Job", "Sim", "Tcp", "Ws"}
     | {"Health.check", "Lease.hold", "Node.map", "Pg.listen", "Test.mock_actor", "Test.run"}
+    | {"Timer.apply_after"}
 )
 # The functions of these modules that use the caller's process instead.
 _IN_CALLER: Final = frozenset(

@@ -7,7 +7,9 @@ service_init     services that create their initial state in their own process
 service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
-delayed_messages the timers that send messages
+delayed_messages the timers that send messages or start processes
+send_status      the `send` whose result the program reads
+channel          bounded queues that several processes share
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
 token_backlog    the memory of a token's unhandled requests and publications
 unread_events    the index of the unread events of a subscriber

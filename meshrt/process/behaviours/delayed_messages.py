@@ -1,23 +1,26 @@
-"""Delayed and periodic messages, which implement the timers of `Timer`."""
+"""Delayed and periodic messages and delayed calls, which implement the timers of `Timer`."""
 
-from collections.abc import Generator
+from collections.abc import Callable, Container, Generator
 from functools import partial
 from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.core.dead_letters import send_from, sender_site
-from meshrt.process.core.held_effects import held_effects
+from meshrt.process.core.held_effects import held_effects, perform
 from meshrt.process.core.key_role import KeyRole, key_role
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOCONNECTION, SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn_unowned
+from meshrt.process.core.spawning import spawn_unowned, spawn_value
 from meshrt.process.core.timers import Timer
 
 # For each remote receiver of timers, the process that monitors it.
 _watchers: Final[dict[Pid, Process]] = per_run({})
+
+DELAYED_CALLS: Final[dict[Timer, None]] = per_run({})
+"""The pending timers of `spawn_after`, oldest first."""
 
 # A remote receiver is not monitored for a one-shot timer of up to this many seconds. The
 # monitor would cost more than the memory that it could free.
@@ -151,3 +154,25 @@ def cancel_delivery(timer: Timer) -> None:
     """Cancel a timer whose action is a `Delivery`."""
     scheduler.timers.cancel(timer)
     _unwatch_if_unused(timer.pid)
+
+
+def spawn_after(ms: int, function: Callable[[], object]) -> None:
+    """Call `function` in a new process after `ms` milliseconds. A key holds the timer."""
+    due = monotonic() + max(ms, 0) / 1000
+
+    def fire(timer: Timer) -> None:
+        del DELAYED_CALLS[timer]
+        spawn_value(function)
+
+    def start() -> None:
+        DELAYED_CALLS[scheduler.timers.start(due, fire, awaited=True)] = None
+        scheduler.wake()
+
+    perform(start)
+
+
+def cancel_delayed_calls(kept: Container[Timer]) -> None:
+    """Cancel the timers of `spawn_after` that are not in `kept`."""
+    for timer in [timer for timer in DELAYED_CALLS if timer not in kept]:
+        del DELAYED_CALLS[timer]
+        scheduler.timers.cancel(timer)

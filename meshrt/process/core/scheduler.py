@@ -349,5 +349,8 @@ _NO_PROGRAM: Final = Hooks(
 
 scheduler: Final = Scheduler()
 
+FINISHING_SECONDS: Final = 10.0
+"""The timeout for requests in flight. It is shorter than the grace period of an init system."""
+
 ON_FINISH: Final[list[Callable[[], None]]] = []
 """Functions that are called when the program stops because it has nothing left to do."""

@@ -14,7 +14,7 @@ from typing import Final
 
 import trio
 
-from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.scheduler import FINISHING_SECONDS, scheduler
 from meshrt.process.sockets.reactor import READ
 from meshrt.system.settings import HTTP_DRAIN_MS
 lazy from meshrt.process.sockets.listener import Listener
@@ -68,6 +68,16 @@ class Drain:
             server.all_closed = trio.Event()
             with trio.move_on_after(_INTERVAL):
                 await server.all_closed.wait()
+
+    async def run_with_timeout(self) -> None:
+        """Drain while the program continues, and close the connections that outlast the timeout."""
+        with trio.move_on_after(FINISHING_SECONDS):
+            await self.run()
+        scheduler.hooks.in_turn(self._close_all)
+
+    def _close_all(self) -> None:
+        for connection in [*self._listener.handshakes, *self._server.connections]:
+            connection.close()
 
     def close_expired(self, now: float) -> None:
         """Close the connections whose grace period is over at the monotonic time `now`."""

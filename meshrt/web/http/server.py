@@ -1,5 +1,6 @@
 """An HTTP server."""
 
+import signal
 import ssl
 from collections.abc import Generator
 from contextlib import ExitStack
@@ -9,6 +10,7 @@ from typing import Any
 from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.server_output import become_server
+from meshrt.process.shutdown_flag import SHUTDOWN_FLAG
 from meshrt.process.sockets.listener import announce
 from meshrt.process.sockets.reactor import current_reactor
 from meshrt.system.tracing_switch import is_tracing
@@ -35,7 +37,8 @@ def serve(
 ) -> Generator[Any, Any]:
     """Listen on `port` of `address`, or of all addresses, and serve until the program stops.
 
-    Raises `StartupFailure` if the port cannot be opened.
+    Once the shutdown flag is set, drain and return. Raises `StartupFailure` if the port cannot be
+    opened.
     """
     find = probed_routes(Routes(router).find)
     if _IS_TRACING:
@@ -56,9 +59,12 @@ def serve(
         await Drain(server, listener, grace_period(scheduler.stop_signal)).run()
 
     scheduler.before_shutdown(finish)
-    me.awaiting = server
     try:
-        yield
+        yield from SHUTDOWN_FLAG.wait(me)
+        offers.close()
+        # A call of `Process.request_shutdown` gets the short grace period of Ctrl-C.
+        grace = grace_period(SHUTDOWN_FLAG.signal or signal.SIGINT)
+        yield from me.trio(Drain(server, listener, grace).run_with_timeout)
     finally:
         offers.close()
         listener.close()
