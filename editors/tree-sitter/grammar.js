@@ -103,7 +103,7 @@ module.exports = grammar({
           optional($._body),
         ),
       ),
-    type_parameters: ($) => seq("<", repeat(choice($.type, ",")), ">"),
+    type_parameters: ($) => seq("<", repeat(choice($.type, $.identifier, ",")), ">"),
     _header: ($) => choice($._simple, "->"),
     _body: ($) => prec(1, choice($.block, $.value)),
     // Extends to the end of the line. Continuation lines of the expression become sibling nodes.

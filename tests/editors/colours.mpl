@@ -69,3 +69,8 @@ struct Bench do
 end
 
 fn finish(game, link, monitor) = Game.end(game, link) + Game.do(game) + Game.match(game, monitor)
+
+fn quoted(with :: borrow String, cond :: _) do
+  let alias = ["""a "b"""", with, """${cond}"""""]
+  fn Some(trap) when trap > 0 -> alias | _ -> [] end
+end

@@ -18,6 +18,8 @@ SAMPLES = [
 
 CONTEXTUAL_KEYWORDS = {
     "as",
+    "borrow",
+    "consume",
     "from",
     "deriving",
     "child",

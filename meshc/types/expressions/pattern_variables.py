@@ -23,13 +23,10 @@ from meshc.types.environment.declarations import GlobalInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.patterns import guard_help, report_unknown_variant
 from meshc.types.terms.term import ERROR, TFun, Type, all_subterms, monotype, prune
-lazy from meshc.diagnostics.other_language_names import help_for_name
+lazy from meshc.diagnostics.other_language_names import help_for_name, help_for_type
 
 _FOREIGN_LITERALS: Final = ("null", "undefined")
-_LOWERCASE_TYPES: Final = {
-    "str": "String",
-    **{name.lower(): name for name in ("Int", "Float", "String", "Bool")},
-}
+_LOWERCASE_TYPES: Final = ("int", "float", "string", "bool")
 
 
 def check_arm_variables(cx: Context, outer: Env, arm: tree.Arm) -> None:
@@ -69,7 +66,9 @@ def _check_rest(cx: Context, outer: Env, rest: tree.Pattern, clause: tree.Clause
         case tree.PName(_, name) if name in outer.frame.type_params or find_type(cx, (name,)):
             advice = f"put a lowercase type in parentheses: `({name})`"
         case tree.PName(_, name) if name in _LOWERCASE_TYPES:
-            advice = f"the type is called `{_LOWERCASE_TYPES[name]}`"
+            advice = f"the type is called `{name.capitalize()}`"
+        case tree.PName(_, name) if helps := help_for_type(name):
+            (advice,) = helps
         case _:
             return
     readers = [clause.body] if clause.guard is None else [clause.guard, clause.body]

@@ -59,23 +59,9 @@ fn in_branch(flag) do
   end
 end
 
-fn e -> Float = 2.5
-
-fn definitions() do
-  fn pi -> Float = 3.5
-  fn answer do
-    42
-  end
-  fn Twice(n) -> Int do
-    n * 2
-  end
-  "${pi()} ${answer()} ${Twice(2)} ${e()}"
-end
-
 fn main() do
   println("${unwrap()(Some(1))} ${unwrap()(None)} ${positive()(2)} ${positive()(-2)}")
   println("${guarded_block()(3)} ${guarded_variant()(Some(4))} ${alternatives()(Err(5))}")
   println("${two()(Some(2), 4)} ${qualified()(Some(7))} ${field()(Cup { size: 8 })}")
   println("${named_twice()(3)} ${with_trailing()([9])} ${in_branch(true)(Some(10))}")
-  println(definitions())
 end

@@ -16,4 +16,6 @@ actor counter(n :: int) do
   ()
 end
 
+fn foreign(b :: boolean) = b
+
 fn main() = ()

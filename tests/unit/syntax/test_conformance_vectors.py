@@ -8,6 +8,7 @@ import pytest
 from tests.unit.syntax.tree_dump import dumped, messages
 
 ACCEPTED = [
+    "case x do⏎ 1 -> 2; _ -> 3⏎end",
     "struct S do table :: String end",
     "let a = 1 let b = 2",
     "let a=1;let b=2;",

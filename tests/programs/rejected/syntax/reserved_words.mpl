@@ -4,6 +4,6 @@ fn main() do
   let in = 3
   let x = self.link
   let y = x.end
-  let z = trap
+  let z = struct
   println("x")
 end
