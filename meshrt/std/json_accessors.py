@@ -19,9 +19,12 @@ from meshrt.values.json.decode import (
     json_to_string,
 )
 from meshrt.values.json.parse import parse
-from meshrt.values.json.parsed_documents import entry_of
+from meshrt.values.json.parsed_documents import entry_of, remember
 
 __mesh_preemptible__ = True
+
+# Every number with this many digits is an Int.
+_SAFE_DIGITS = 18
 
 
 @mesh("JSON.object_get", "(Json, String) -> Result<Json, String>")
@@ -34,7 +37,7 @@ def object_get(document: str, key: str) -> Variant:
     Example: Json.object_get(json { age: 7 }, "name")  # => Err("missing field: name")
     """
     try:
-        return Ok(json_field(json_members(_tree_of(document)), key, json_to_json))
+        return Ok(json_field(json_members(_tree_of(document)), key, _part))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())
 
@@ -50,7 +53,7 @@ def array_get(document: str, index: int) -> Variant:
     Example: Json.array_get(Json.parse("[4, 5]")?, 1)?  # prints as 5
     """
     try:
-        return Ok(json_to_json(json_element(json_items(_tree_of(document)), index)))
+        return Ok(_part(json_element(json_items(_tree_of(document)), index)))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())
 
@@ -85,6 +88,8 @@ def as_int(document: str) -> Variant:
 
     Example: Json.as_int(Json.parse("7.5")?)  # => Err("expected Int")
     """
+    if len(document) <= _SAFE_DIGITS and document.isdigit():
+        return Ok(int(document))
     result = _scalar(document, json_to_int)
     return result if result.__class__ is Ok else Err("expected Int")
 
@@ -133,6 +138,17 @@ def is_string(text: str, key: str) -> bool:
 def _tree_of(document: str) -> Any:
     # An inexact tree is enough, because a part is returned in canonical form.
     return entry_of(document)[1]
+
+
+def _part(tree: Any) -> str:
+    """Return a part as a `Json` value. An array or object is cached for the next lookup."""
+    cls = tree.__class__
+    if cls is int:
+        return str(tree)
+    document = json_to_json(tree)
+    if cls is dict or cls is list:
+        remember(document, tree, False)
+    return document
 
 
 def _scalar(document: str, decode: Decoder) -> Variant:
