@@ -24,5 +24,6 @@ signature_uses              polymorphic uses within a recursive group
 stdlib_signatures           the types of standard library functions
 sql_values                  the conversion of typed values to SQL parameters
 sql_help                    help for type errors in the wrappers of SQL calls
+ported_calls                help for calls whose result has another type in the original Mesh
 bytes_like                  the "String or Bytes" constraint
 """

@@ -15,7 +15,7 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children, descendants
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
-from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef
+from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef, library_name, target_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import TFun, TVar, prune
 from meshc.types.terms.unify import Failure, reason
@@ -95,6 +95,19 @@ class Origins:
                 is_binder = isinstance(pattern, tree.PName) and pattern.name == node.name
                 return outer.value if is_binder else None
         return None
+
+    def subject_of(self, pattern: tree.Pattern) -> tree.Expr | None:
+        """Return the value that the whole `pattern` of a `case` arm or a `let` matches, or None."""
+        match self._path(pattern.span):
+            case [*_, tree.Case(subject=value), tree.Arm(), _] | [*_, tree.Let(value=value), _]:
+                return value
+        return None
+
+    def library_callee(self, node: tree.Node | None) -> str:
+        """Return the name of the library function that `node` calls, or "" if there is none."""
+        if not isinstance(node, tree.Call | tree.Pipe):
+            return ""
+        return library_name(target_of(self._refs.get(node.callee)))
 
     def _path(self, span: Span) -> list[tree.Node]:
         """Return all nodes that contain `span`, outermost first."""

@@ -41,6 +41,7 @@ from meshc.types.terms.term import (
     result_of,
     substitute,
 )
+lazy from meshc.types.constraints.ported_calls import ported_call_help
 lazy from meshc.types.resolution.conversions import conversion
 
 _Kind = Literal["Option", "Result"]
@@ -90,7 +91,10 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
             "`?` requires a Result or an Option",
             node.operand.span,
             label=f"this has type {show(pruned)}",
-            helps=["handle the value with `case`" if notes else "remove the `?`"],
+            helps=[
+                "handle the value with `case`" if notes else "remove the `?`",
+                *ported_call_help(cx.origins, node.operand.span, ["Result"]),
+            ],
             notes=notes,
         )
         return None

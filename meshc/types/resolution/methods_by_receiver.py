@@ -56,6 +56,7 @@ from meshc.types.terms.term import (
     prune,
 )
 from meshrt.library.types import LIBRARY_TYPES
+lazy from meshc.types.constraints.ported_calls import ported_call_help
 
 
 def call_on(
@@ -244,10 +245,11 @@ def _report_no_method(cx: Context, callee: tree.Field, receiver_type: Type) -> N
     info = cx.world.type_of(receiver_type) if isinstance(receiver_type, TCon) else None
     library = trait_method(name)
     offering = [t for t in cx.world.traits.by_method.get(name, ()) if t.module is not None]
-    notes = hiding_notes(
-        receiver_type, *(type_ for type_ in LIBRARY_TYPES if name in library_module(type_))
-    )
-    if advice := import_help(cx, receiver_type, name):
+    owners = [type_ for type_ in LIBRARY_TYPES if name in library_module(type_)]
+    notes = hiding_notes(receiver_type, *owners)
+    if advice := import_help(cx, receiver_type, name) or ported_call_help(
+        cx.origins, callee.object.span, owners
+    ):
         helps = advice
     elif library is not None and library[0] in DERIVABLE and isinstance(info, StructInfo | SumInfo):
         helps = [deriving_advice(info, library[0])]
