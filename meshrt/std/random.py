@@ -99,16 +99,22 @@ def shuffle(items: List) -> List:
 def seed(number: int) -> int:
     """Seed the generator of the calling process, so that its sequence is the same in every run.
 
-    Returns a state for `Random.next_int`, which is `number` unless that is 0.
+    Returns a state for `Random.next_int`, which is `number` unless that is 0. Where `()` is
+    expected, the call returns that instead.
 
     Example: Random.seed(1)
     """
+    seed_process(number)
+    return number or wrap(_STATE_FOR_ZERO)
+
+
+def seed_process(number: int) -> None:
+    """Give the running process its own generator. This is `Random.seed` without its result."""
     process = _running()
     if process is not None and process not in _seeded:
         process.at_exit(_seeded.pop)
     # `Random` would ignore the sign of a negative seed.
     _seeded[process] = Random(number % 2**64)
-    return number or wrap(_STATE_FOR_ZERO)
 
 
 @mesh("Random.next_int", "(Int, Int, Int) -> (Int, Int)")

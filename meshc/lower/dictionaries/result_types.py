@@ -2,6 +2,7 @@
 
 The sum of an empty collection is the zero of that type, which a generic function receives from its
 callers (`meshc.lower.dictionaries.parameters`). `Map.get` checks a value of type Any against it.
+`Random.seed` returns nothing where `()` is expected.
 """
 
 import ast
@@ -12,7 +13,7 @@ from meshc.lower.stdlib_inliner import python_list
 from meshc.syntax import tree
 from meshc.types.constraints.preload_columns import ANY, shape
 from meshc.types.constraints.traits import SUMS
-from meshc.types.terms.term import TFun, Type
+from meshc.types.terms.term import UNIT, TFun, Type
 
 
 def by_result_type(
@@ -24,6 +25,8 @@ def by_result_type(
     """
     if name == "Map.get":
         return map_get(f, values, type_, function.result if isinstance(function, TFun) else None)
+    if name == "Random.seed" and type_ == UNIT:
+        return f.py.call(f.runtime("meshrt.std.random", "seed_process"), values)
     return _sum(f, values, type_) if name in SUMS else None
 
 
