@@ -1,0 +1,1 @@
+pub fn seconds(count :: Int) -> String = "${count} s"
