@@ -133,6 +133,7 @@ def test_valid_program_has_no_errors(check: Check, text: str) -> None:
 def test_monotonic_clock_is_reported_once_for_each_entity(check: Check) -> None:
     clock = "fn now() = Timer.now_us() + Timer.now_ms()"
     assert check(entity(running("now()")) + clock).codes == ["W0016"]
+    assert check(entity(running("Monotonic.now_nanos()"))).codes == ["W0016"]
     assert check(entity(running("DateTime.utc_now()")) + clock).codes == []
 
 

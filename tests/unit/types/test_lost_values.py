@@ -131,6 +131,7 @@ def test_discarded_pure_result_gets_a_warning(context: str, value: str) -> None:
         "drained(Iter.map(Iter.from([n]), pong))",
         "Iter.from([n]) |> Iter.map(pong) |> Iter.count",
         "let lines = Iter.from([n])\n Iterator.next(lines)",
+        "let lines = Iter.from([n])\n Iter.next(lines)",
         "nothing()",
         "now()",
         "spin(n)",

@@ -254,3 +254,17 @@ def test_incremental_build_has_the_current_digest(
     for edit in (("= 19", "= 20"), ("Rates.taxed(cents)", "Rates.taxed(1)"), (" cm", " mm")):
         assert compiled_digest(edited(*edit)) == digest(edited(*edit)) != DIGEST
     assert compiled_digest(edited("let percent", "# A comment.\nlet percent")) == DIGEST
+
+
+def test_methods_that_the_library_has_gained_keep_the_digest() -> None:
+    helpers = """\
+fn first(items) = items.get(0)
+fn sum(a, b) = a.add(b)
+fn is_less(a, b) = a.compare(b) == Less
+pub fn gross(cents :: Int) -> Int do
+  let next = Iter.from([cents]).next().unwrap_or(0)
+  if is_less(next, 0) do 0 else sum(first([next]), 1) end
+end
+"""
+    sources = edited("pub fn gross(cents :: Int) -> Int = Rates.taxed(cents)\n", helpers)
+    assert digest(sources) == "68f7ba6a837726555ecee93a258a28af"

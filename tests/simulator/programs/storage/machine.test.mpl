@@ -57,6 +57,18 @@ test("modification times are virtual") do
   end)
 end
 
+test("ranges, flushes and the monotonic clock are simulated") do
+  Sim.run(1, fn ->
+    let start = Monotonic.now_nanos()
+    Timer.sleep(60000)
+    assert(Monotonic.now_nanos() - start >= 60000000000)
+    File.write_bytes("a", 1, Bytes.from_utf8("x"), false).unwrap()
+    assert_eq([File.sync("a"), File.sync(".")], [Ok(()), Ok(())])
+    assert_eq(File.read_bytes("a", 0, 9).map(Bytes.to_hex), Ok("0078"))
+    assert_eq(minute("a"), "2027-01-15T08:01")
+  end)
+end
+
 test("paths are the same in every run") do
   Sim.run(1, fn ->
     let directory = File.temp_dir().unwrap()

@@ -18,6 +18,7 @@ from meshrt.cluster.terms.codec import (
     SQL,
     STRUCT,
     VARIANT,
+    WIDE,
 )
 from meshrt.cluster.terms.type_check import IllTyped, UnknownDefinition, UnknownField, check_term
 from meshrt.values import TYPES, Atom, Struct, Variant
@@ -69,6 +70,8 @@ VALUES = {
     "()": None,
     "Atom": {ATOM: Atom("known").name},
     "Decimal": {DECIMAL: "1.5"},
+    "U64": {WIDE: ["U64", "1"]},
+    "U128": {WIDE: ["U128", "1"]},
     "Range": {RANGE: [1, 2]},
     "(Int, String)": [1, ""],
     "(Int, Int)": [1, 1],
