@@ -404,7 +404,8 @@ def dispatch_bytes_with_headers(
 def serve(me: Process, router: Router, port: int) -> Generator[Any, Any]:
     """Listen on a port and serve each connection in its own process.
 
-    Does not return. Port 0 picks a free port, which is reported on standard error. If the port
+    Returns only after `Process.request_shutdown`, when the requests in flight have finished or 10
+    seconds have passed. Port 0 picks a free port, which is reported on standard error. If the port
     cannot be opened, the program exits with status 1.
 
     Example: HTTP.serve(router, 8080)

@@ -54,7 +54,9 @@ class MailboxGenerator(ProcessGenerator):
             case 3:
                 actor = self.fresh("a")
                 self.declarations.append(f"actor {actor}(p0) do\n{entry}(p0)\nend")
-                start = f"spawn({actor}, {state})"
+                start = f"spawn grouped({actor}, {state})"
+            case 4:
+                start = f"({state}) |2> {self.rng.choice(['spawn', 'spawn_link'])}({entry})"
             case _:
                 start = f"spawn({entry}, {state})"
         self.lines.append(f"let {pid} = {start}")

@@ -69,6 +69,10 @@ class ProcessGenerator(GenericsGenerator):
                     self.lines.append(
                         f"{self.define(['p0', 'p1'], 'send(p0, p1)')}({pid}, {value})"
                     )
+                case 2:
+                    self.lines.append(f"{pid} |> send({value})")
+                case 3:
+                    self.lines.append(f"let _ :: Int = ({value}) |2> send({pid})")
                 case _:
                     self.lines.append(f"send({pid}, {value})")
 
