@@ -5,6 +5,7 @@ from typing import assert_never
 from meshc.lower.core import RULES, Rules
 from meshc.lower.expressions import (
     arithmetic,
+    blocks,
     calls,
     control,
     function_values,
@@ -58,6 +59,8 @@ def _rules_of(node: tree.Expr) -> Rules:
             return Rules(value=literals.index)
         case tree.Try():
             return Rules(value=control.try_)
+        case tree.Return():
+            return Rules(into=blocks.return_)
         case tree.Unary():
             return Rules(value=arithmetic.unary)
         case tree.Binary():

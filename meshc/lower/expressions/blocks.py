@@ -58,7 +58,7 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
             let(f, statement, statement_dest, out)
             f.note_scope(Span(statement.span.end, node.span.end), bound_names(statement.pattern))
         elif isinstance(statement, tree.Return):
-            _return(f, statement, out)
+            return_(f, statement, dest, out)
             f.py.back(before)
             return
         elif isinstance(statement, tree.FunctionDef):
@@ -140,7 +140,8 @@ def _generic(f: Lowerer, node: tree.Expr, bound: tree.PName, out: Statements) ->
     return alias(f, bound, node)
 
 
-def _return(f: Lowerer, node: tree.Return, out: Statements) -> None:
+def return_(f: Lowerer, node: tree.Return, dest: Destination, out: Statements) -> None:
+    """Lower a `return`, which delivers no value to `dest`."""
     if node in f.module.typed.endings:
         if node.value is not None:
             f.into(node.value, DISCARD, out)

@@ -5,6 +5,7 @@ Importing this package registers every rule.
 context            `TreeBuilder`, which every rule receives, and the `@rule` registry
 patterns           types and patterns
 parameters         the parameters of functions, closures and processes
+bare_arms          the body of an arm without `->`
 blocks             blocks, closures and control flow
 expressions        operators, calls and literals
 testing            the syntax of test files

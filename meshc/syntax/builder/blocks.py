@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import RULES, TreeBuilder, rule
+from meshc.syntax.dedented_arms import arms_of_case
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.foreign_constructs import CONSTRUCT_HELP
 from meshc.syntax.token_kinds import CODE
@@ -15,6 +16,7 @@ from meshc.syntax.tree import (
     Case,
     Clause,
     Closure,
+    ErrorExpr,
     Expr,
     For,
     If,
@@ -28,8 +30,9 @@ from meshc.syntax.tree import (
     Statement,
     While,
 )
+lazy from meshc.syntax.builder.bare_arms import rebuild
 
-_ID, _SEMI, _NL = CODE["ID"], CODE[";"], CODE["NL"]
+_ID, _SEMI, _NL, _ERROR = CODE["ID"], CODE[";"], CODE["NL"], CODE["ERROR"]
 
 
 # ------------------------------------------------------------ blocks
@@ -220,8 +223,9 @@ def _if(cx: TreeBuilder, n: Node) -> Expr:
 
 @rule("case")
 def _case(cx: TreeBuilder, n: Node) -> Expr:
-    _, subject, _, arms, _ = n.children
-    return Case(cx.span(n), cx.walk(subject), build_arms(cx, arms))
+    _, subject, _, lines, _ = n.children
+    arms = arms_of_case(cx.text, cx.starts, lines)
+    return Case(cx.span(n), cx.walk(subject), tuple(map(cx.walk, arms)))
 
 
 def build_arms(cx: TreeBuilder, n: Node) -> tuple[Arm, ...]:
@@ -232,6 +236,17 @@ def build_arms(cx: TreeBuilder, n: Node) -> tuple[Arm, ...]:
 def _arm(cx: TreeBuilder, n: Node) -> Arm:
     pattern, guard, body = n.children
     return Arm(_bare_span(cx, n), cx.walk(pattern), build_guard(cx, guard), _body(cx, body))
+
+
+@rule("bare_arm")
+def _bare_arm(cx: TreeBuilder, n: Node) -> Arm:
+    pattern: Pattern = cx.walk(n.children[0])
+    # Error recovery replaces a broken arm with an ERROR token, which needs no second error.
+    if _ERROR in cx.kinds[n.start : n.end]:
+        body = Block(Span(cx.ends[n.end - 1], cx.ends[n.end - 1]), (ErrorExpr(cx.span(n)),))
+    else:
+        body = Block(pattern.span, (rebuild(cx, pattern),))
+    return Arm(cx.span(n), pattern, build_guard(cx, n.children[1]), body)
 
 
 def build_timeout(cx: TreeBuilder, n: Node) -> Expr:

@@ -301,7 +301,7 @@ def _arm_hint(p: _ErrorContext) -> str | None:
         return "write `->`; `=>` is only for map entries"
     if p.actual_kind in _ARROWS and p.expects("=>"):
         return "the entries of a map are written `key => value`"
-    if p.before in _ARROWS and p.name in ("return", "let"):
+    if p.before in _ARROWS and p.name == "let":
         form = "-> do" if p.expects("do") else "fn … do"
         return f"only an expression can follow `->` on the same line; write `{form} {p.name} … end`"
     if p.name == "if" and p.expects("when"):
@@ -359,11 +359,8 @@ def _expression_hint(p: _ErrorContext) -> str | None:
         return "a float needs a digit after the decimal point: `2.0`"
     if p.name == "{" and p.at == p.start:
         return "put the `{` on the same line as the struct name"
-    if p.name == "self" or p.actual_kind in _KEYWORD_KINDS:
-        if p.expects("ID"):
-            return f"`{p.word(p.at)}` is a reserved word"
-        if p.name == "return":
-            return "`return` is a statement, not an expression"
+    if (p.name == "self" or p.actual_kind in _KEYWORD_KINDS) and p.expects("ID"):
+        return f"`{p.word(p.at)}` is a reserved word"
     if p.actual_kind == _ID and p.before == _ID and p.word(p.at - 1) in _DECLARATION_WORDS:
         return f"bindings are immutable; write `let {p.word(p.at)} = …`"
     return None

@@ -1,9 +1,11 @@
 """Layout of blocks: statements, arms, members, and the expressions that contain them."""
 
 from collections.abc import Callable, Iterable, Sequence
+from itertools import pairwise
 
 from parsimonious.nodes import Node
 
+from meshc.syntax.dedented_arms import arms_of_case
 from meshc.syntax.leading_minus import looks_like_subtraction
 from meshc.syntax.token_kinds import kind_set
 from meshc.tools.formatter.context import Formatter, rule
@@ -205,7 +207,9 @@ def _arrow(cx: Formatter, n: Node) -> Part:
     arrow = cx.token(n.start)
     nodes = _after_arrow(cx, n)
     is_inline = n.expr.name == "arm_value"
-    if nodes[0].expr.name == "do_block" or _is_single_expression(cx, nodes, any_kind=is_inline):
+    may_join = is_inline or n.start not in cx.arrows_above_bare_arms
+    is_single = may_join and _is_single_expression(cx, nodes, any_kind=is_inline)
+    if nodes[0].expr.name == "do_block" or is_single:
         return cx.with_spaces(arrow, nodes[0])
     return row(arrow, format_body(cx, nodes, between=HARD))
 
@@ -232,8 +236,12 @@ def _if(cx: Formatter, n: Node) -> Part:
 
 @rule("case")
 def _case(cx: Formatter, n: Node) -> Part:
-    *head, arms, end = n.children
-    return _arms(cx, cx.join_with_spacing(head, "___"), arms.children, end)
+    *head, lines, end = n.children
+    arms = list(arms_of_case(cx.text, cx.starts, lines))
+    for above, arm in pairwise(arms):
+        if above.expr.name == "arm" and arm.expr.name == "bare_arm":
+            cx.arrows_above_bare_arms.add(above.children[2].start)
+    return _arms(cx, cx.join_with_spacing(head, "___"), arms, end)
 
 
 @rule("receive")

@@ -47,6 +47,8 @@ class Formatter:
         self.comments = Comments(text, tokens)
         # The `-` tokens that get a space after them, so that they keep their warning.
         self.spaced_minuses: set[int] = set()
+        # A body below one of these `->` tokens stays there, because joining it would hide an E0100.
+        self.arrows_above_bare_arms: set[int] = set()
 
     def part(self, n: Node) -> Part:
         """Return the document for a parse node."""

@@ -7,6 +7,7 @@ from meshc.syntax.walk import rules_by_class
 from meshc.types.constraints.rule_table import RULES, Inferred, Rule
 from meshc.types.expressions import (
     actors,
+    blocks,
     calls,
     control,
     interpolation,
@@ -61,6 +62,8 @@ def _rule_of(node: Inferred) -> Rule:
             return literals.infer_index
         case tree.Try():
             return try_operator.infer_try
+        case tree.Return():
+            return blocks.infer_return_operand
         case tree.Unary():
             return operators.infer_unary
         case tree.Binary():

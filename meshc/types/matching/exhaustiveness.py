@@ -33,10 +33,13 @@ def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:
     for at, arm in enumerate(arms):
         if at not in decision.reached:
             report_redundant(cx, arm.pattern.span, at)
-    if decision.failures and not _lone_cons(cx, arms):
+    if decision.failures:
         missing = [row[0] for row in missing_patterns(shapes, decision, 1)]
         fix = missing_arms(cx, node, subject, missing)
-        _report_missing(cx, span, show(subject), missing, fix)
+        if is_complete(cx, arms):
+            _report_short_lists(cx, span, missing, fix)
+        else:
+            _report_missing(cx, span, show(subject), missing, fix)
 
 
 def check_no_arms(cx: Context, node: tree.Case, subject: Type) -> None:
@@ -133,14 +136,14 @@ def is_irrefutable(cx: Context, pattern: tree.Pattern) -> bool:
     return isinstance(pattern, tree.PName | tree.PWildcard) and pattern not in cx.refs
 
 
-def _lone_cons(cx: Context, arms: Sequence[tree.Arm]) -> bool:
-    """Return whether the arms are exhaustive if `h :: t` is assumed to match every list.
+def is_complete(cx: Context, arms: Sequence[tree.Arm]) -> bool:
+    """Return whether a `case` with these well-typed arms compiles, perhaps with W0021.
 
-    This exemption applies only to matches without bracket patterns, which cannot express `[]`.
+    If no arm has a bracket pattern, `h :: t` is assumed to match every list.
     """
-    if any(isinstance(part, tree.PList) for arm in arms for part in descendants(arm.pattern)):
-        return False
-    shapes = Shapes(cx.refs, cx.world.modules.__getitem__, cons_is_any=True)
+    parts = (part for arm in arms for part in descendants(arm.pattern))
+    has_brackets = any(isinstance(part, tree.PList) for part in parts)
+    shapes = Shapes(cx.refs, cx.world.modules.__getitem__, cons_is_any=not has_brackets)
     decision = _decide(shapes, [[arm.pattern] for arm in arms], [arm.guard for arm in arms])
     return decision is not None and not decision.failures
 
@@ -188,6 +191,20 @@ def _report_missing(cx: Context, span: Span, of: str, missing: list[str], arms: 
         helps=[advice],
         fixes=[] if arms is None else [arms],
         warning=arms is None,
+    )
+
+
+def _report_short_lists(cx: Context, span: Span, missing: list[str], arms: Fix) -> None:
+    """Warn of a `case` that lacks only the lists that are too short for its `::` patterns."""
+    listing = ", ".join(missing)
+    cx.error(
+        "W0021",
+        f"this `case` has no arm for {listing}",
+        span,
+        label="such a value would cause a panic",
+        helps=["`head :: tail` does not match an empty list; add the missing arms, or a `_` arm"],
+        fixes=[arms],
+        warning=True,
     )
 
 

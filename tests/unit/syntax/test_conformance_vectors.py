@@ -9,6 +9,9 @@ from tests.unit.syntax.tree_dump import dumped, messages
 
 ACCEPTED = [
     "case x do⏎ 1 -> 2; _ -> 3⏎end",
+    "return return",
+    "x |> return",
+    "case x do⏎ 1 -> 2; _ -> 3⏎end",
     "struct S do table :: String end",
     "let a = 1 let b = 2",
     "let a=1;let b=2;",
@@ -131,8 +134,6 @@ REJECTED = [
     '"#{a b}"',
     "~r/a/x",
     "#==== ruler",
-    "return return",
-    "x |> return",
     "else",
 ]
 

@@ -19,8 +19,8 @@ RECOVERED = {
     "fn f(a) do\n  case a do\n    1 -> 2\n    x ->\n  end\nend": (
         "fn f(a) {case a [1 -> {2} | x -> {⟨error⟩}]}"
     ),
-    "fn f(a) do\n  case a do\n    1 -> 2\n    x\n  end\nend": (
-        "fn f(a) {case a [1 -> {2} | x -> {⟨error⟩}]}"
+    "fn f(a) do\n  case a do\n    1 -> 2\n    x when\n  end\nend": (
+        "fn f(a) {case a [1 -> {2} | x when ⟨error⟩ -> {⟨error⟩}]}"
     ),
     "fn f(a b, c) do\n  c\nend": "fn f(a, c) {c}",
     "struct P do\n  x :: Int\n  y ::\nend": "struct P {x :: Int, y :: }",

@@ -3,6 +3,5 @@ fn main() do
   println("${}")
   println("#{x x}")
   println("${let y = 2}")
-  println("${return x}")
   println("a ${ # a comment")
 end

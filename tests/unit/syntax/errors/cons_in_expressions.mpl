@@ -22,7 +22,7 @@ fn elsewhere(x :: Int, xs :: List<Int>) do
 end
 
 fn without_an_arrow(xs :: List<Int>) do
-  case xs do
+  receive do
     b :: rest
   end
 end

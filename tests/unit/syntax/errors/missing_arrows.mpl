@@ -1,5 +1,5 @@
 fn main() do
-  case x do
+  receive do
     1
     2 -> 3
     _ 4
