@@ -48,6 +48,7 @@ WORDS = {
     '"from"': "FROM",
     '"deriving"': "DERIVING",
     '"matching"': "MATCHING",
+    '"grouped"': "GROUPED",
     '"watch"': "WATCH",
     '"test"': "TEST",
     '"describe"': "TEST",

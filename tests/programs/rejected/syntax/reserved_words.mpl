@@ -4,6 +4,5 @@ fn main() do
   let in = 3
   let x = self.link
   let y = x.end
-  let z = struct
   println("x")
 end

@@ -11,7 +11,7 @@ struct C do
 end
 
 struct D do
-  table :: String
+  table
 end
 
 fn main() do
