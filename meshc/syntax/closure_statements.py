@@ -30,7 +30,7 @@ def starts_closure(
         word: Returns the source text of a token.
         name: The index of the name.
         is_top_level: Whether the statement is outside all blocks. An incomplete header is then
-            read as a definition, which gives the better error.
+            read as a definition, because that error is clearer.
     """
     at = name + 1
     is_upper = word(name)[0].isupper()

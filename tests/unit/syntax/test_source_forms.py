@@ -1,4 +1,4 @@
-"""Programs whose source cannot be a formatted file: CRLF line ends, and the deepest nesting."""
+"""Programs whose source cannot be a formatted file: CRLF newlines, and the deepest nesting."""
 
 import os
 from pathlib import Path
