@@ -8,8 +8,9 @@ from meshrt.web.http.response import Response
 lazy from meshrt.cluster.watches.definition import Watch
 lazy from meshrt.durable.continuity import routes
 lazy from meshrt.process.api import Process, Suspending
+lazy from meshrt.process.sockets.listener import require_ip_address
 lazy from meshrt.process.sockets.tls import context
-lazy from meshrt.values import Map
+lazy from meshrt.values import NONE, Map, Some, Variant
 lazy from meshrt.values.json.encode import json_value
 lazy from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 lazy from meshrt.values.to_string import stored_text
@@ -17,7 +18,7 @@ lazy from meshrt.web.http import middleware as http_middleware
 lazy from meshrt.web.http import server, test_client
 lazy from meshrt.web.http.admin import with_admin_routes
 lazy from meshrt.web.http.cookies import cookie
-lazy from meshrt.web.http.idempotency import request_id
+lazy from meshrt.web.http.idempotency import plain_key, request_id
 lazy from meshrt.web.http.middleware import access_log
 lazy from meshrt.web.http.request_parser import Request
 lazy from meshrt.web.http.routes import Router
@@ -211,6 +212,30 @@ def idempotency_key(request: Request, user: object) -> str:
     Example: HTTP.idempotency_key(request, "ann")  # => "ann/a1"
     """
     return request_id(request, stored_text(user))
+
+
+@mesh("HTTP.idempotency_key/1", "(Request) -> Option<String>", process=True)
+def unscoped_idempotency_key(request: Request) -> Variant:
+    """Return the header `Idempotency-Key` if it has 1 to 255 visible ASCII characters.
+
+    Two users can send the same key, so use `HTTP.idempotency_key(request, user)` for an `id:`.
+
+    Example: HTTP.idempotency_key(request)  # => Some("a1")
+    """
+    key = plain_key(request)
+    return NONE if key is None else Some(key)
+
+
+@mesh("HTTP.request_id", "(Request) -> String", process=True)
+def id_of_request(request: Request) -> str:
+    """Return a random UUID that identifies the request, for example in log lines.
+
+    Middleware and the handler get the same id, also on another node. The client cannot choose it,
+    and a retry gets a new one. To recognize a retry, use `HTTP.idempotency_key`.
+
+    Example: HTTP.request_id(request).length()  # => 36
+    """
+    return request.identify()
 
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)
@@ -414,7 +439,7 @@ def serve(me: Process, router: Router, port: int) -> Generator[Any, Any]:
 
 
 @mesh("HTTP.serve/3", "(Router, Int, String) -> ()", suspends=True)
-def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[Any, Any]:
+def serve_address(me: Process, router: Router, port: int, address: str) -> Generator[Any, Any]:
     """Serve like `HTTP.serve`, but listen on one address only.
 
     With `127.0.0.1`, only programs on this machine can connect.
@@ -437,6 +462,30 @@ def serve_tls(
     Example: HTTP.serve_tls(router, 443, "chain.pem", "key.pem")
     """
     yield from server.serve(me, router, port, context(certificate, key))
+
+
+@mesh("HTTP.serve_on", "(Router, String, Int) -> ()", suspends=True)
+def serve_on(me: Process, router: Router, address: str, port: int) -> Generator[Any, Any]:
+    """Serve like `HTTP.serve(router, port, address)`, on an IPv4 or IPv6 address.
+
+    If `address` is anything else, such as a host name, the program exits with status 1.
+
+    Example: HTTP.serve_on(router, "127.0.0.1", 8080)
+    """
+    require_ip_address("HTTP", address, port)
+    yield from server.serve(me, router, port, address=address)
+
+
+@mesh("HTTP.serve_tls_on", "(Router, String, Int, String, String) -> ()", suspends=True)
+def serve_tls_on(
+    me: Process, router: Router, address: str, port: int, certificate: str, key: str
+) -> Generator[Any, Any]:
+    """Serve like `HTTP.serve_tls`, but listen on one address only, as `HTTP.serve_on` does.
+
+    Example: HTTP.serve_tls_on(router, "::1", 443, "chain.pem", "key.pem")
+    """
+    require_ip_address("HTTPS", address, port)
+    yield from server.serve(me, router, port, context(certificate, key), address)
 
 
 @mesh("HTTP.response", "(Int, String) -> Response", process=True)
@@ -466,5 +515,18 @@ def response_with_headers(status: int, body: str, headers: Map) -> Response:
     """Create a response with custom headers, which replace default headers of the same name.
 
     Example: HTTP.response_with_headers(303, "", %{"Location" => "/login"})
+    """
+    return Response(status, body, tuple(headers.items()))
+
+
+@mesh(
+    "HTTP.response_bytes_with_headers",
+    "(Int, Bytes, Map<String, String>) -> Response",
+    process=True,
+)
+def response_bytes_with_headers(status: int, body: bytes, headers: Map) -> Response:
+    """Create a response like `HTTP.response_with_headers`, with a binary body.
+
+    Example: HTTP.response_bytes_with_headers(200, image, %{"Content-Type" => "image/png"})
     """
     return Response(status, body, tuple(headers.items()))

@@ -80,6 +80,17 @@ def test_idempotency_key_has_the_same_effect_on_each_node(workers: list[Worker])
             assert worker.match("note (.*)")[1] == response
 
 
+def test_handler_on_another_node_gets_the_request_id_of_the_middleware(
+    workers: list[Worker],
+) -> None:
+    nodes: set[str] = set()
+    while len(nodes) < 3:
+        workers[0].write("id||")
+        node, in_handler, in_middleware = workers[0].match("id (.*)")[1].split()
+        assert in_handler == in_middleware
+        nodes.add(node)
+
+
 def test_node_receives_requests_only_while_its_server_listens(tmp_path: Path) -> None:
     with reserved_ports(2) as ports, killing_programs():
         a = Worker(f"a@127.0.0.1:{ports[0]}", [], tmp_path)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Generator
 from itertools import chain
 from types import GeneratorType, SimpleNamespace
-from typing import Any
+from typing import Any, Final
 
 from meshrt.cluster.wire.statuses import is_reused_id
 from meshrt.process.behaviours.call_failure import CallFailed
@@ -14,23 +14,32 @@ from meshrt.web.http.response import Deferred, Response, encode_text
 from meshrt.web.http.response_writer import failure_response, rejection
 lazy from meshrt.process.core.process import Process
 
+# The id of a request travels as a path parameter, because the nodes of earlier releases expect a
+# fixed number of values. No pattern can have a parameter with a slash in its name.
+_ID: Final = "/id"
+
 
 def request_to_wire(request: Request) -> tuple[Any, ...]:
     """Serialize the parts of a request that a handler can read."""
     head = request.head
+    parameters = (*head.parameters.items(), (_ID, request.identify()))
     return (
         *(head.method, head.path, head.query, request.body),
-        *(request.origin.address, head.field_lines, tuple(head.parameters.items())),
+        *(request.origin.address, head.field_lines, parameters),
     )
 
 
 def request_of(values: Any) -> Request:
     """Rebuild a request from the result of `request_to_wire`."""
-    method, path, query, body, address, field_lines, parameters = values
-    head = Head(method, path, query, field_lines, Target(None, dict(parameters)))
+    method, path, query, body, address, field_lines, pairs = values
+    parameters = dict(pairs)
+    request_id = parameters.pop(_ID, None)
+    head = Head(method, path, query, field_lines, Target(None, parameters))
     # The stand-in for the client's connection provides only the remote address.
     request = Request(head, SimpleNamespace(address=address))
     request.body = body
+    if request_id is not None:
+        request.id = request_id
     return request
 
 

@@ -6,9 +6,10 @@ import socket
 import ssl
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from time import monotonic
-from typing import Any, Final
+from typing import Any, Final, NoReturn
 
 import trio
 
@@ -80,6 +81,20 @@ def listen_error(failure: OSError | OverflowError | TypeError) -> str:
     return "invalid address" if isinstance(failure, TypeError) else system_text(failure)
 
 
+def require_ip_address(kind: str, address: str, port: int) -> None:
+    """Fail like `announce` unless `address` is an IPv4 or IPv6 literal without a zone."""
+    with suppress(OSError, ValueError):
+        socket.inet_pton(socket.AF_INET6 if ":" in address else socket.AF_INET, address)
+        return
+    _fail(kind, address, port, "invalid address. Use an IP address, such as 127.0.0.1 or ::1")
+
+
+def _fail(kind: str, address: str, port: int, reason: str) -> NoReturn:
+    text = f"Failed to start {kind} server on {address}:{port}: {reason}"
+    log.report("error", "mesh.crash", text, prefix=log.PREFIX)
+    raise StartupFailure from None
+
+
 def announce(
     kind: str,
     address: str,
@@ -102,9 +117,7 @@ def announce(
     try:
         stream = (SHARED_LISTEN[0] if SHARED_LISTEN and may_share else listen)(port, only)
     except (OSError, OverflowError, TypeError) as failure:
-        text = f"Failed to start {kind} server on {address}:{port}: {listen_error(failure)}"
-        log.report("error", "mesh.crash", text, prefix=log.PREFIX)
-        raise StartupFailure from None
+        _fail(kind, address, port, listen_error(failure))
     listener = Listener(reactor, stream, connected, tls)
     port = listener.port
     log.report(

@@ -18,6 +18,15 @@ _MAX_USER: Final = 128
 # A string of RFC 9651, section 3.3.3, which the draft prescribes. Most clients omit the quotes.
 _QUOTED: Final = re.compile(r'"((?:[^"\\]|\\["\\])*)"')
 
+_VISIBLE: Final = re.compile(f"[!-~]{{1,{_MAX_KEY}}}")
+
+
+def plain_key(request: Request) -> str | None:
+    """Return the value of the header as it is, or None unless it is 1 to 255 visible characters."""
+    # The values of a repeated header are joined with a space, so they do not match.
+    field = request.head.fields.get("idempotency-key", "")
+    return field if _VISIBLE.fullmatch(field) else None
+
 
 def request_id(request: Request, user: str) -> str:
     """Return the id for the key of `request` and `user`. Raises `BadRequest`."""

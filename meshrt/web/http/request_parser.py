@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from http import HTTPMethod
 from typing import Any, Final
+lazy from uuid import uuid4
 
 from httptools import HttpParserError, HttpParserUpgrade, HttpRequestParser
 
@@ -220,15 +221,17 @@ class Request:
     Attributes:
         body: The body as the client sent it.
         file: The path of the file that holds the body of an upload.
+        id: The result of `identify`. It is unset until a program needs it.
         closing: Whether the connection closes after the response.
         origin: The connection.
         secure: Whether the connection uses TLS.
         on_status: A callback that receives the status of the response.
     """
 
-    __slots__ = ("body", "closing", "file", "head", "on_status", "origin", "secure")
+    __slots__ = ("body", "closing", "file", "head", "id", "on_status", "origin", "secure")
 
     file: str
+    id: str
     on_status: Callable[[int], object] | None
 
     def __init__(self, head: Head, origin: Any, secure: bool = False) -> None:
@@ -247,6 +250,12 @@ class Request:
         """Return the header `name`, ignoring case. Raises `BadRequest` if it is not UTF-8."""
         value = self.head.fields.get(name.lower())
         return value and valid_text(value, f"the header {name}")
+
+    def identify(self) -> str:
+        """Return the unique id of this request, which the first call generates."""
+        if not hasattr(self, "id"):
+            self.id = str(uuid4())
+        return self.id
 
     def report_status(self, status: int) -> None:
         """Report the status that the client receives."""

@@ -33,6 +33,7 @@ class RepeatedRequest(Request):
     def __init__(self, original: Request) -> None:
         super().__init__(original.head, original.origin, original.secure)
         self.body = original.body
+        self.id = original.identify()
 
     def report_status(self, status: int) -> None:
         """Do nothing, because no client receives the status."""

@@ -18,6 +18,7 @@ pub fn hello(request :: Request) -> Response do
     Some("note") ->
       let count = Notes.add("all", Request.body(request), id: HTTP.idempotency_key(request, "ann"))
       HTTP.response(200, "${count}")
+    Some("id") -> HTTP.response(200, "${Node.self()} ${HTTP.request_id(request)}")
     Some("linger") -> linger(Request.body(request))
     Some(name) -> HTTP.response(200, "${name} at ${Node.self()}: ${Request.body(request)}")
     None -> HTTP.response(404, "")
@@ -68,6 +69,13 @@ fn obey(verb :: String, key :: String, text :: String) do
       let headers = %{"Idempotency-Key" => key}
       let response = HTTP.dispatch(router(), "POST", "/hello/note", text, headers)
       println("note ${response.status} ${response.body}")
+    end
+    "id" -> do
+      let tag = fn request, next ->
+        HTTP.with_header(next(request), "Id", HTTP.request_id(request))
+      end
+      let response = HTTP.dispatch(HTTP.use(router(), tag), "GET", "/hello/id", "")
+      println("id ${response.body} ${response.headers["id"]}")
     end
     "binary" -> do
       let response = HTTP.dispatch_bytes(router(), "POST", "/hello/${key}", Bytes.from_list([255]))
