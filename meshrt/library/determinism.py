@@ -58,6 +58,7 @@ _DETERMINISTIC: Final = {
     "Hash": "hash",
     "Hex": "decode encode",
     "Html": "escape",
+    "Http": "retry_class",
     "Int": """bit_and bit_not bit_or bit_xor format from_base modulo pow shift_left shift_right
         to_base to_float to_string""",
     "Iter": """all any chunk collect count enumerate filter find flat_map from iterate map next

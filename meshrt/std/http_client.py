@@ -10,9 +10,12 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 lazy from meshrt.process.api import Process
 lazy from meshrt.values import Atom, Err, Variant
+lazy from meshrt.values.structs.http_client_metrics import HttpClientMetrics
 lazy from meshrt.web.client import errors, exchange, streams
+lazy from meshrt.web.client.metrics import COUNTERS
 lazy from meshrt.web.client.pool import POOLS, make_pool
 lazy from meshrt.web.client.requests import REQUESTS, Request
+lazy from meshrt.web.client.retries import classify
 lazy from meshrt.web.client.streams import start
 
 
@@ -97,6 +100,50 @@ def timeout(request: int, ms: int) -> int:
     return request
 
 
+@mesh("Http.stage_timeout", "(Int, Atom, Int) -> Int")
+def stage_timeout(request: int, stage: Atom, ms: int) -> int:
+    """Limit one stage of a request to 1 to 120000 milliseconds. `Http.timeout` still applies.
+
+    The stages are `:resolve` (the DNS lookup), `:connect` (the TCP connection, and again the TLS
+    handshake), `:send`, `:first_byte` (until the headers of the response have arrived) and `:body`
+    (all of it, also for a stream or a download). A redirect starts the stages again. The error of a
+    stage starts with its name, as in `TIMEOUT_FIRST_BYTE: `. If the stage or the time is invalid,
+    sending returns `Err`.
+
+    Example: request |> Http.stage_timeout(:connect, 2000) |> Http.send()?
+    """
+    builder = _builder(request)
+    builder.stage_timeouts = {**builder.stage_timeouts, stage.name: ms}
+    return request
+
+
+@mesh("Http.max_response_bytes", "(Int, Int) -> Int")
+def max_response_bytes(request: int, size: int) -> int:
+    """Limit the decompressed body of the response to `size` bytes. A larger body is an `Err`.
+
+    The limit is from 1 byte to 64 MiB, and sending returns `Err` for any other. The default is 64
+    MiB, except that streams and downloads have no limit.
+
+    Example: request |> Http.max_response_bytes(4) |> Http.send()
+             # => Err("the body is larger than 4 bytes")
+    """
+    _builder(request).max_body = size
+    return request
+
+
+@mesh("Http.max_redirects", "(Int, Int) -> Int")
+def max_redirects(request: int, count: int) -> int:
+    """Set the number of redirects that the request follows, from 0 to 20. The default is 10.
+
+    One more redirect is an `Err`, as is an invalid count. To get the redirect as a response, use
+    `Http.follow_redirects`.
+
+    Example: request |> Http.max_redirects(2) |> Http.send()?
+    """
+    _builder(request).max_redirects = count
+    return request
+
+
 @mesh("Http.follow_redirects", "(Int, Bool) -> Int")
 def follow_redirects(request: int, follow: bool) -> int:
     """Set whether the request follows redirects, which it does by default.
@@ -117,6 +164,9 @@ def send(me: Process, request: int) -> Generator[Any, Any, Variant]:
     Any status is `Ok`. A body that is invalid in its charset or larger than 64 MiB is an `Err`. A
     network error may start with `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The client follows
     up to 10 redirects, and honours `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`.
+
+    `response.body_bytes` encodes the body in its charset again, so a byte order mark can differ.
+    For binary data or the exact bytes, use `Http.send_bytes`.
 
     Example: let response = Http.send(Http.build(:get, "https://example.com/hello"))?
              (response.status, response.body)  # => (200, "hello")
@@ -276,9 +326,10 @@ def cancel(stream: int) -> None:
 def download(me: Process, request: int, path: str) -> Generator[Any, Any, Variant]:
     """Send a request, write the response body to a file, and return its size in bytes.
 
-    The size is not limited. The file appears only when the download is complete. A status of 400 or
-    above is an `Err`, as for `HTTP.get`. An existing file keeps its permissions, and a symbolic
-    link is followed. A path that is not a regular file, such as a FIFO or a device, is an `Err`.
+    By default, the size is not limited. The file appears only when the download is complete. A
+    status of 400 or above is an `Err`, as for `HTTP.get`. An existing file keeps its permissions,
+    and a symbolic link is followed. A path that is not a regular file, such as a FIFO or a device,
+    is an `Err`.
 
     Example: Http.download(request, "hello.txt")  # => Ok(5)
     """
@@ -287,3 +338,33 @@ def download(me: Process, request: int, path: str) -> Generator[Any, Any, Varian
         return Err("invalid request handle")
     outcome: Variant = yield from me.trio(streams.download, builder, path)
     return outcome
+
+
+@mesh("Http.retry_class", "(Atom, String) -> String")
+def retry_class(method: Atom, error: str) -> str:
+    """Return whether to repeat a request that has failed with `error`.
+
+    A timeout, a failed DNS lookup and a refused or unreachable connection are transient. For them,
+    the result is `"safe_retry"` if the method is GET, HEAD or OPTIONS. For other methods it is
+    `"unsafe_retry"`, because the server may have handled the request. For any other error it is
+    `"do_not_retry"`.
+
+    Example: Http.retry_class(:get, "TIMEOUT: no response within 50 ms")  # => "safe_retry"
+    """
+    return classify(method.name.upper(), error)
+
+
+@mesh("Http.metrics", "() -> HttpClientMetrics", process=True)
+def metrics() -> HttpClientMetrics:
+    """Return the totals of all HTTP requests that this node has sent. Each field is an `Int`.
+
+    `requests` counts a request with its redirects once, and `in_flight` counts those that are not
+    over. `cancellations` counts stopped streams, and requests whose process was terminated.
+    `response_bytes` counts decompressed bodies. The fields that end in `_micros` add up the time of
+    the stages of `Http.stage_timeout`, and of whole requests. A timeout counts in `timeouts`, and
+    any other failure to connect in `dns_failures`, `connect_failures` or `tls_failures`.
+
+    Example: Http.send(request)?
+             Http.metrics().in_flight  # => 0
+    """
+    return COUNTERS.snapshot()

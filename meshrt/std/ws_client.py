@@ -4,13 +4,11 @@ lazy from collections.abc import Callable, Generator
 lazy from typing import Any
 
 from meshrt.library.functions import mesh
-from meshrt.values import Err
 lazy from meshrt.process.api import Process
 lazy from meshrt.values import Variant
 lazy from meshrt.web.websocket.client import OutboundConnection, start
+lazy from meshrt.web.websocket.installation import missing_package
 lazy from meshrt.web.websocket.options import DEFAULTS, Options
-
-_NOT_INSTALLED = "Ws.connect needs websockets 17.4 or later: pip install 'mesh-lang-py[websocket]'"
 
 
 @mesh(
@@ -39,7 +37,5 @@ def connect(
         # The first use of the name imports the package.
         connection = OutboundConnection(me, wrap, options or DEFAULTS)
     except ImportError as error:
-        if (error.name or "").partition(".")[0] != "websockets":
-            raise
-        return Err(_NOT_INSTALLED)
+        return missing_package("Ws.connect", error)
     return (yield from start(me, url, connection))

@@ -41,6 +41,7 @@ WITH_CYCLES = {
     "web: WebSocket as a pid",
     "web: watch over a WebSocket",
     "web: WebSocket closes",
+    "web: polled WebSocket",
     "web: WebSocket handler crashes",
 }
 
@@ -53,8 +54,9 @@ WITHOUT_PAYLOAD = {
     "Global": "unregister",
     "Group": "leave local members unsubscribe",
     "HTTP": "admin compress log on_delete on_get on_patch on_post on_put response_bytes "
-    "idempotency_key response_with_headers set_cookie static watch_script with_header",
-    "Http": "follow_redirects header query",
+    "idempotency_key response_with_headers set_cookie static watch_script with_header "
+    "request_id response_bytes_with_headers serve_on serve_tls_on",
+    "Http": "follow_redirects header query max_redirects max_response_bytes metrics retry_class",
     "Job": "",
     "Lease": "",
     "Name": "register unregister whereis",
@@ -70,6 +72,8 @@ WITHOUT_PAYLOAD = {
     "Workflow": "accept_arguments accept_duration attempt_number commit deprecate_patch handle id "
     "idempotency_key now patched schedules try_cancel",
     "Ws": "allow_origin leave max_message_size protocols",
+    "WsClient": "connect_timeout heartbeat_timeout max_message_bytes queue_capacity "
+    "reconnect_delay",
 }
 
 

@@ -154,7 +154,7 @@ STORE_CREATED = re.compile(r"\A.* entities: created the store .*\n")
 _USES_ITS_OS_PROCESS = re.compile(
     r"\b(actor|service|supervisor|entity|workflow|python|spawn|receive|send|exit|self\(|eprint\w*"
     r"|Command|Debug|Dir|Env|File|Global|Group|HTTP|Http|IO|Job|Log|Metrics?|Name|Node|Path|Pg|Pool"
-    r"|Channel|Process|Random|Regex|Repo|Sqlite|System|Tcp|Timer|Trace|Ws)\b"
+    r"|Channel|Process|Random|Regex|Repo|Sqlite|System|Tcp|Timer|Trace|Ws|WsClient)\b"
 )
 
 

@@ -34,9 +34,11 @@ from meshrt.values.structs import continuity
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.bytes_error import BytesError
 from meshrt.values.structs.form_part import FormPart
+from meshrt.values.structs.http_client_metrics import HttpClientMetrics
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, RunStatus, ScheduleInfo, Signal, Stream
+from meshrt.values.structs.ws_message import WsMessage
 from meshrt.values.wide_integers import I128, U64, U128
 from meshrt.values.workflow_error import Blocked
 from meshrt.values.workflow_state import Queued
@@ -95,6 +97,8 @@ VALUES: dict[str, Any] = {
     "Query": Query("a"),
     "Expr": Expression("a"),
     "Changeset": Changeset(EMPTY, EMPTY, EMPTY),
+    "HttpClientMetrics": HttpClientMetrics(*range(13)),
+    "WsMessage": WsMessage("text", b"a", 0, ""),
     "FormPart": FormPart("a", Some("a.txt"), "text/plain", b""),
     "BootstrapStatus": BootstrapStatus("standalone", "", "", 0),
     "Pid": RemotePid(PidTriple("a@h", 1, 2), None),

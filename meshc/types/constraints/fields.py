@@ -1,6 +1,7 @@
 """Struct field types, and the constraint for field access on a type that is not yet known."""
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from typing import Final
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import did_you_mean
@@ -29,6 +30,14 @@ lazy from meshc.diagnostics.other_language_methods import help_for_contents, hel
 
 READ, WRITE = 1, 2
 """The bits of `FieldBound.access`."""
+
+# The fields of built-in types that a program can read, but not set or match. They are attributes of
+# the run-time classes, and no part of a struct's shape.
+_READ_ONLY: Final[dict[tuple[str, str], Type]] = {
+    ("Response", "status"): INT,
+    ("HttpResponse", "body_bytes"): TCon("Bytes"),
+    ("HttpBytesResponse", "body_bytes"): TCon("Bytes"),
+}
 
 
 @dataclass(eq=False)
@@ -59,7 +68,8 @@ class FieldBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span) -> None:
         at = self.span or span
-        declared = readable_field_type(cx, type_, self.name)
+        look_up = field_type if self.access & WRITE else readable_field_type
+        declared = look_up(cx, type_, self.name)
         if declared is None:
             report_no_field(cx, type_, self.name, at, self.labels())
             cx.unify(self.type, ERROR, at)
@@ -124,13 +134,8 @@ def field_type(cx: Context, type_: Type, name: str) -> Type | None:
 
 
 def readable_field_type(cx: Context, type_: Type, name: str) -> Type | None:
-    """Return the type of `value.name`, or None if there is no such field.
-
-    The server's `Response` is not a struct, but has `status` like the client's `HttpResponse`.
-    """
-    if name == "status" and prune(type_) == TCon("Response"):
-        return INT
-    return field_type(cx, type_, name)
+    """Return the type of `value.name`, or None if there is no such field."""
+    return field_type(cx, type_, name) or _READ_ONLY.get((built_in_name(type_), name))
 
 
 def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:
@@ -150,6 +155,8 @@ def _library_method(owner: str, name: str) -> list[str]:
 
 def field_help(info: StructInfo, name: str) -> list[str]:
     """Return help for a field `name` that a struct does not have."""
+    if info.ref.module is None and (info.name, name) in _READ_ONLY:
+        return [f"`{name}` is computed from `body`, so you can only read it: `response.{name}`"]
     listing = [f"`{info.name}` has the fields {', '.join(info.fields)}"] if info.fields else []
     return did_you_mean(name, info.fields) or listing
 

@@ -1,6 +1,7 @@
 """`HttpResponse` and `HttpBytesResponse`: the responses of the HTTP client."""
 
 from meshrt.values.adt import Struct
+lazy from meshrt.values.charset_names import find_codec
 lazy from meshrt.values.collections.map import Map
 
 
@@ -19,6 +20,18 @@ class HttpResponse(Struct):
         self.body = body
         self.headers = headers
 
+    @property
+    def body_bytes(self) -> bytes:
+        """The body in the charset of the response, or in UTF-8 if that cannot represent it.
+
+        It is computed, so that the body is stored once, and the shape of the struct stays the same.
+        """
+        codec = find_codec(dict(self.headers.items()).get("content-type", ""))
+        try:
+            return self.body.encode(codec)
+        except UnicodeError:
+            return self.body.encode("utf-8", "surrogatepass")
+
 
 class HttpBytesResponse(Struct):
     """An `HttpResponse` whose body is `Bytes`."""
@@ -34,3 +47,8 @@ class HttpBytesResponse(Struct):
         self.status = status
         self.body = body
         self.headers = headers
+
+    @property
+    def body_bytes(self) -> bytes:
+        """The body."""
+        return self.body

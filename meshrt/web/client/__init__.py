@@ -2,6 +2,9 @@
 
     requests         requests under construction, and their Int handles
     errors           conversion of exceptions to error messages
+    retries          the errors after which a program may repeat a request
+    metrics          the counters of all requests
+    progress         the stages of a request, with their timeouts
     redirects        rules for following redirects
     h11_limits       limits for the HTTP parser
     trailing_bytes   closing of connections that have extra bytes after a response

@@ -1,34 +1,12 @@
 """Strict decoding of response bodies in the charset that `Content-Type` names."""
 
 import codecs
-import re
 from collections.abc import Buffer
 from encodings import utf_8_sig
 from typing import Final
 
+from meshrt.values.charset_names import find_codec
 from meshrt.web.client.errors import RequestError
-
-# The parser in `email`, which `httpx2` uses, takes quadratic time on hostile headers. The first
-# alternative skips the quoted value of another parameter. Names have at most 40 characters
-# (RFC 2978, section 2.3).
-_CHARSET: Final = re.compile(
-    r'"(?>[^"\\]|\\.)*+"?|;[ \t]*+charset[ \t]*+=[ \t]*+["\']?([\w.:+-]{1,40})', re.I | re.ASCII
-)
-
-# Python's text codecs that are not charsets of the web. Some take quadratic time, and some produce
-# lone surrogates.
-_NOT_CHARSETS: Final = frozenset(
-    {
-        "idna",
-        "punycode",
-        "undefined",
-        "unicode-escape",
-        "raw-unicode-escape",
-        "utf-7",
-        "mbcs",
-        "oem",
-    }
-)
 
 
 class _Utf16Decoder(codecs.BufferedIncrementalDecoder):
@@ -61,7 +39,7 @@ class TextDecoder:
         Raises OSError if no file descriptor is free to import the codec.
         """
         if self._decoder is None:
-            name = self._charset = _find_codec(self._content_type)
+            name = self._charset = find_codec(self._content_type)
             self._decoder = (_DECODERS.get(name) or codecs.getincrementaldecoder(name))()
         try:
             text = self._decoder.decode(data, is_last)
@@ -75,14 +53,3 @@ class TextDecoder:
                 f"the body is not valid {self._charset}; "
                 "use Http.send_bytes or Http.stream_bytes for binary data"
             ) from None
-
-
-def _find_codec(content_type: str) -> str:
-    label = next(filter(None, _CHARSET.findall(content_type)), "utf-8")
-    try:
-        info = codecs.lookup(label)
-    except LookupError:
-        return "utf-8"
-    # Codecs such as `hex` and `zlib` do not produce text.
-    is_charset = info._is_text_encoding and info.name.replace("_", "-") not in _NOT_CHARSETS
-    return info.name if is_charset else "utf-8"

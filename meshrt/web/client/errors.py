@@ -1,7 +1,8 @@
 """Error messages for failed HTTP requests.
 
 A message may start with a category: `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The category is
-derived from the type of the underlying exception rather than from its message.
+derived from the type of the underlying exception rather than from its message. The timeout of a
+stage has a category of its own, such as `TIMEOUT_BODY: `.
 """
 
 import socket
@@ -25,6 +26,13 @@ MAX_URL = 65536
 
 MAX_HOST = 255
 """The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node."""
+
+
+def out_of_range(subject: str, value: int, first: int, last: int) -> str | None:
+    """Return the error message for an option that is not from `first` to `last`, or else None."""
+    if first <= value <= last:
+        return None
+    return f"{subject} must be from {first} to {last}, but it is {value}"
 
 
 class RequestError(Exception):

@@ -17,12 +17,11 @@ from meshrt.web.client.body import BodyReader
 from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import RequestError
 from meshrt.web.client.instrument import OBSERVERS
+from meshrt.web.client.metrics import COUNTERS
 from meshrt.web.client.pool import TRANSPORT_ERRORS, Pool
-from meshrt.web.client.requests import Request
+from meshrt.web.client.progress import Progress
+from meshrt.web.client.requests import MAX_BODY, Request
 from meshrt.web.headers import combine
-
-MAX_BODY: Final = 64 << 20
-"""The maximum decompressed size of a body that is read into memory, in bytes."""
 
 # Bytes that are decoded to text between two checkpoints.
 _TEXT_STEP: Final = 1 << 20
@@ -75,12 +74,17 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
         return _failure(errors.timed_out(ms))
+    except trio.Cancelled:
+        COUNTERS.totals["cancellations"] += 1
+        raise
     except (*TRANSPORT_ERRORS, httpx2.InvalidURL, RequestError, ValueError, ImportError) as error:
         drop_tracebacks(error)
         return _failure(errors.CLOSED if pool.is_closed else errors.text_of(error))
 
 
 def _failure(error: str) -> Variant:
+    # `Progress` counts the timeouts of stages.
+    COUNTERS.totals["timeouts"] += error.startswith("TIMEOUT:")
     for observer in OBSERVERS:
         observer.operation_failed(error)
     return Err(error)
@@ -88,14 +92,13 @@ def _failure(error: str) -> Variant:
 
 async def _receive(pool: Pool, request: Request) -> HttpBytesResponse:
     body = BytesIO()
-    async with (
-        aclosing(await pool.open(request)) as response,
-        aclosing(BodyReader(response)) as reader,
-    ):
-        while piece := await reader.read():
-            if body.tell() + len(piece) > MAX_BODY:
-                raise RequestError(f"the body is larger than {MAX_BODY >> 20} MiB")
-            body.write(piece)
+    with Progress(request) as progress:
+        async with (
+            aclosing(await pool.open(request, progress)) as response,
+            aclosing(BodyReader(response, progress, request.max_body or MAX_BODY)) as reader,
+        ):
+            while piece := await reader.read():
+                body.write(piece)
     headers = combine((_text(name), _text(value)) for name, value in response.headers.raw)
     return HttpBytesResponse(response.status_code, body.getvalue(), headers)
 

@@ -2,7 +2,7 @@
 
 The package's own backend for Trio has a timeout for each read and write, and passes through Trio's
 loop even if the socket is ready. That is a quarter of the cost of a small request. Here, only
-`exchange.attempt` has a timeout, so all methods ignore their `timeout` argument.
+`exchange.attempt` and `Progress` have timeouts, so all methods ignore their `timeout` argument.
 """
 
 import os
@@ -15,8 +15,12 @@ import trio
 from trio.lowlevel import checkpoint_if_cancelled, notify_closing, wait_readable, wait_writable
 
 from meshrt.system.forking import close_on_fork
+from meshrt.web.client.progress import OPENING
 
 _READ_SIZE: Final = 65536
+
+# The seconds after which the next address of a host is tried in parallel (RFC 8305, section 5).
+_ATTEMPT_DELAY: Final = 0.25
 
 _FAILURES: Final = (trio.BrokenResourceError, trio.ClosedResourceError)
 
@@ -48,19 +52,59 @@ async def _connect(host: str, port: int) -> socket.socket:
     try:
         socket.inet_pton(family, host)
     except OSError:
-        # A name can have several addresses, which Trio tries in parallel (RFC 8305).
-        stream = await trio.open_tcp_stream(host, port)
-        connected = socket.socket(fileno=stream.socket.detach())
-        close_on_fork(connected)
-        connected.setblocking(False)
-        return connected
+        pass
+    else:
+        return await _connect_to(family, (host, port))
+    # `trio.open_tcp_stream` would not reveal when the lookup is over.
+    progress = OPENING.get()
+    progress.enter("resolve")
+    entries = await trio.socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+    progress.enter("connect")
+    return await _connect_to_any([(entry[0], entry[4]) for entry in entries])
+
+
+async def _connect_to_any(targets: list[tuple[int, tuple[object, ...]]]) -> socket.socket:
+    """Return the first connection to one of the families and addresses, as RFC 8305 describes.
+
+    Raises the OSError of the last attempt."""
+    connected: list[socket.socket] = []
+    failures: list[OSError] = []
+
+    async def attempt(family: int, address: tuple[object, ...], has_failed: trio.Event) -> None:
+        try:
+            connected.append(await _connect_to(family, address))
+            nursery.cancel_scope.cancel()
+        except OSError as error:
+            failures.append(error)
+            has_failed.set()
+
+    # The other family gets the second attempt, in case the network drops all packets of the first.
+    others = [target for target in targets if target[0] != targets[0][0]]
+    try:
+        async with trio.open_nursery() as nursery:
+            for family, address in dict.fromkeys([targets[0], *others[:1], *targets]):
+                has_failed = trio.Event()
+                nursery.start_soon(attempt, family, address, has_failed)
+                with trio.move_on_after(_ATTEMPT_DELAY):
+                    await has_failed.wait()
+        if not connected:
+            raise failures[-1]
+        return connected.pop(0)
+    finally:
+        # The tracebacks of the failures refer to the list.
+        failures.clear()
+        for sock in connected:
+            sock.close()
+
+
+async def _connect_to(family: int, address: tuple[object, ...]) -> socket.socket:
     sock = socket.socket(family)
     close_on_fork(sock)
     try:
         sock.setblocking(False)
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         try:
-            sock.connect((host, port))
+            sock.connect(address)
         except BlockingIOError:
             await wait_writable(sock)
         if number := sock.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):

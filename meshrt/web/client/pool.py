@@ -19,13 +19,12 @@ from meshrt.web.client.content_codings import ACCEPT_ENCODING
 from meshrt.web.client.errors import CLOSED, INVALID_PROXY, RequestError, invalid_url
 from meshrt.web.client.instrument import INSTRUMENTS, Send
 from meshrt.web.client.network import Backend
+from meshrt.web.client.progress import OPENING, Progress
 from meshrt.web.client.proxies import proxy_for
 from meshrt.web.client.redirects import redirect, redirect_location
 from meshrt.web.client.requests import NUMBERS, Request
 from meshrt.web.client.trailing_bytes import CheckedBody
 from meshrt.web.client.trust import client_context
-
-MAX_REDIRECTS: Final = 10
 
 KEEP_ALIVE: Final = 2.0
 """The seconds for which an idle connection may be reused.
@@ -82,37 +81,42 @@ class Pool:
         self._routes: dict[tuple[str, str | None], httpcore2.AsyncConnectionPool] = {}
         self.is_closed = False
 
-    async def open(self, request: Request) -> httpx2.Response:
+    async def open(self, request: Request, progress: Progress) -> httpx2.Response:
         """Send a request and return the response with its body unread. The caller closes it.
 
         Redirects are followed unless the request disables that. Raises RequestError and the
         exceptions in `TRANSPORT_ERRORS`."""
-        send: Send = self._send
+        request.check_limits()
+        send: Send = partial(self._send, progress)
         for instrument in INSTRUMENTS:
             send = partial(instrument.request_started, send)
-        return await send(request)
+        with OPENING.set(progress):
+            response = await progress.timed(send(request))
+        progress.enter("body")
+        return response
 
-    async def _send(self, request: Request) -> httpx2.Response:
+    async def _send(self, progress: Progress, request: Request) -> httpx2.Response:
         message = _message(_parse_url(request.url), request)
-        for _ in range(MAX_REDIRECTS + 1):
+        for _ in range(request.max_redirects + 1):
             if self.is_closed:
                 raise RequestError(CLOSED)
             _move_credentials(message)
-            response = await self._send_once(message)
+            response = await self._send_once(message, progress)
             location = redirect_location(response) if request.follows_redirects else None
             if location is None:
                 return response
             await response.aclose()
             message = redirect(message, response.status_code, _parse_url(location))
-        raise RequestError(f"more than {MAX_REDIRECTS} redirects")
+        raise RequestError(f"more than {request.max_redirects} redirects")
 
-    async def _send_once(self, message: httpx2.Request) -> httpx2.Response:
+    async def _send_once(self, message: httpx2.Request, progress: Progress) -> httpx2.Response:
         received = await self._connections(message.url).handle_async_request(
             httpcore2.Request(
                 message.method,
                 _core_url(message.url),
                 headers=message.headers.raw,
                 content=message.content,
+                extensions={"trace": progress.trace},
             )
         )
         try:

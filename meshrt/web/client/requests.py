@@ -4,14 +4,24 @@ A program may send a request any number of times and never frees its handle. To 
 requests that have been sent are evicted in least-recently-used order.
 """
 
+from collections.abc import Mapping
 from itertools import count
 from typing import Final
 from urllib.parse import quote
 
-from meshrt.web.client.errors import MAX_URL
+from meshrt.web.client.errors import MAX_URL, RequestError, out_of_range
 
 DEFAULT_TIMEOUT: Final = 30_000
 """The default request timeout, in milliseconds."""
+
+MAX_BODY: Final = 64 << 20
+"""The maximum decompressed size of a body that is read into memory, in bytes."""
+
+_DEFAULT_REDIRECTS: Final = 10
+_MAX_REDIRECTS: Final = 20
+
+_STAGES: Final = ("resolve", "connect", "send", "first_byte", "body")
+_MAX_STAGE_TIMEOUT: Final = 120_000
 
 # Handles start at a large value, so that an unrelated Int is unlikely to be a valid handle.
 NUMBERS: Final = count(1 << 32)
@@ -24,9 +34,17 @@ _OVERHEAD: Final = 1000
 class Request:
     """A request under construction.
 
-    `timeout` is in milliseconds and covers the whole exchange. A negative value disables it."""
+    Attributes:
+        timeout: The milliseconds for the whole exchange. A negative value disables the timeout.
+        stage_timeouts: The milliseconds for single stages, by name. A setter replaces the mapping,
+            because a request in flight refers to it.
+        max_body: The limit that the program has set for the response body, in bytes.
+    """
 
-    __slots__ = ("body", "follows_redirects", "headers", "method", "timeout", "url")
+    __slots__ = (
+        *("body", "follows_redirects", "headers", "max_body", "max_redirects", "method"),
+        *("stage_timeouts", "timeout", "url"),
+    )
 
     def __init__(self, method: str, url: str) -> None:
         self.method = method
@@ -35,6 +53,21 @@ class Request:
         self.body: str | bytes = ""
         self.follows_redirects = True
         self.timeout = DEFAULT_TIMEOUT
+        self.stage_timeouts: Mapping[str, int] = {}
+        self.max_body: int | None = None
+        self.max_redirects = _DEFAULT_REDIRECTS
+
+    def check_limits(self) -> None:
+        """Raise RequestError if the program has set an invalid limit."""
+        problem = out_of_range("Http.max_redirects", self.max_redirects, 0, _MAX_REDIRECTS)
+        if self.max_body is not None:
+            problem = problem or out_of_range("Http.max_response_bytes", self.max_body, 1, MAX_BODY)
+        for stage, ms in self.stage_timeouts.items():
+            if stage not in _STAGES:
+                problem = f"Http.stage_timeout: :{stage} is not one of :{', :'.join(_STAGES)}"
+            problem = problem or out_of_range("Http.stage_timeout", ms, 1, _MAX_STAGE_TIMEOUT)
+        if problem:
+            raise RequestError(problem)
 
     def put_json(self, text: str) -> None:
         """Set the body to the JSON string `text`, and set `Content-Type` to match."""

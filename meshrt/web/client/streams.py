@@ -29,6 +29,7 @@ from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.instrument import OBSERVERS
 from meshrt.web.client.pool import TRANSPORT_ERRORS
+from meshrt.web.client.progress import Progress
 from meshrt.web.client.requests import NUMBERS, Request
 
 _IS_TRACING = is_tracing()
@@ -42,10 +43,10 @@ _CHUNK_SIZE: Final = 8192 - 3
 _STREAMS: Final[dict[int, Stream]] = per_run({})
 
 
-async def _open(request: Request) -> Variant:
+async def _open(request: Request, progress: Progress) -> Variant:
     """Return `Ok(response)` with the body unread, or `Err(message)`."""
     pool = one_shot()
-    return await attempt(pool, request.timeout, lambda: pool.open(request))
+    return await attempt(pool, request.timeout, lambda: pool.open(request, progress))
 
 
 # ---------------------------------------------------------------- Streaming to a callback
@@ -64,6 +65,7 @@ class Stream:
         self.handle = next(NUMBERS)
         self._starter = starter
         self._is_binary = is_binary
+        self._progress: Progress | None = None
         self._response: httpx2.Response | None = None
         self._reader: BodyReader | None = None
         self._decoder: TextDecoder | None = None
@@ -72,15 +74,20 @@ class Stream:
 
     async def open(self, request: Request | None) -> bool:
         """Send `request`, which is None for an invalid handle. Return whether a response came."""
-        send: Callable[[Request], Awaitable[Variant]] = _open
+        if request is None:
+            self.outcome = Err(INVALID_HANDLE)
+            return False
+        send: Callable[[Request, Progress], Awaitable[Variant]] = _open
         if _IS_TRACING and (span := CURRENT.get(self._starter)):
             send = partial(await_in, span, _open)
-        outcome = Err(INVALID_HANDLE) if request is None else await send(request)
+        self._progress = Progress(request)
+        outcome = await send(request, self._progress)
         if not isinstance(outcome, Ok):
             self.outcome = outcome
+            self.finish()
             return False
         self._response = response = outcome._0
-        self._reader = BodyReader(response)
+        self._reader = BodyReader(response, self._progress, request.max_body)
         if not self._is_binary:
             self._decoder = TextDecoder(response.headers.get("content-type", ""))
         return True
@@ -89,6 +96,12 @@ class Stream:
         """Register the stream, and resume the starter with its handle."""
         _STREAMS[self.handle] = self
         self._starter.resume(self, self.handle)
+
+    def finish(self) -> None:
+        """Count the request as over, and as cancelled if a part of its body will not be read."""
+        if self._progress is not None:
+            is_over = self._response is None or self.failure or isinstance(self.outcome, Ok)
+            self._progress.finish(is_cancelled=not is_over)
 
     def abandon(self) -> None:
         """Resume the starter with 0, unless it already has the handle."""
@@ -128,12 +141,14 @@ class Stream:
     def cancel(self) -> None:
         """Stop the stream after the chunk that the callback is processing."""
         self._is_cancelled = True
+        self.finish()
         if self._waiting is not None:
             self._waiting.cancel()
 
     def on_exit(self, _process: Process) -> None:
         """Release the stream after its process has exited."""
         _STREAMS.pop(self.handle, None)
+        self.finish()
         self.abandon()
         if self._response is not None and not self._response.is_closed:
             scheduler.nursery.start_soon(self._close)
@@ -188,6 +203,7 @@ def _run(
         if on_done is not None:
             yield from call(me, on_done, Err("the callback panicked"))
         raise
+    stream.finish()
     # `on_done` may wait for the starter.
     stream.abandon()
     if on_done is not None:
@@ -211,22 +227,29 @@ async def download(request: Request, path: str) -> Variant:
 
     The file appears atomically when the download is complete.
     """
-    outcome = await _open(request)
-    if not isinstance(outcome, Ok):
-        return outcome
-    response: httpx2.Response = outcome._0
-    try:
-        if response.status_code >= 400:
-            return Err(f"http status: {response.status_code}")
-        return await attempt(one_shot(), -1, lambda: _save(response, path))
-    finally:
-        await response.aclose()
+    with Progress(request) as progress:
+        outcome = await _open(request, progress)
+        if not isinstance(outcome, Ok):
+            return outcome
+        response: httpx2.Response = outcome._0
+        try:
+            if response.status_code >= 400:
+                return Err(f"http status: {response.status_code}")
+            save = partial(_save, response, progress, request.max_body, path)
+            return await attempt(one_shot(), -1, save)
+        finally:
+            await response.aclose()
 
 
-async def _save(response: httpx2.Response, path: str) -> int:
+async def _save(
+    response: httpx2.Response, progress: Progress, max_size: int | None, path: str
+) -> int:
     size = 0
     with overwriting(path) as temporary:
-        async with aclosing(BodyReader(response)) as reader, trio.wrap_file(temporary) as file:
+        async with (
+            aclosing(BodyReader(response, progress, max_size)) as reader,
+            trio.wrap_file(temporary) as file,
+        ):
             while piece := await reader.read():
                 size += await file.write(piece)
     return size

@@ -14,4 +14,7 @@ route           the upgrade of an HTTP server's connection
 server          the listener
 spans           the tracing of received messages
 client          connections to other servers
+installation    the error for a client without its optional package
+polled          the connections of `WsClient`, which queue their messages
+polled_options  the options of `WsClient`
 """

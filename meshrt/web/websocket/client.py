@@ -1,17 +1,19 @@
-"""The WebSocket client, for `Ws.connect`.
+"""The WebSocket client, for `Ws.connect` and `WsClient`.
 
 The `websockets` package implements the protocol, with one Trio task for reading and one for
-writing. `meshrt.process.sockets.session` has the rules for the owner. This module is its transport.
+writing. `ClientLink` runs these tasks. For `Ws.connect`, its subclass is the transport of a
+`meshrt.process.sockets.session`, which has the rules for the owner. `polled` is for `WsClient`.
 """
 
 import logging
 import ssl
 import struct
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
 from math import inf
-from typing import Any, Final
+from typing import Any, Final, NamedTuple, override
 from urllib.parse import urlsplit
 from urllib.request import getproxies
 from weakref import proxy as weak_proxy
@@ -57,10 +59,11 @@ __mesh_preload__ = ("meshrt.web.client.pool",)
 HANDSHAKE: Final = 30.0
 """The timeout for the opening handshake, in seconds."""
 
-_HOLD: Final = "WebSocket connection"
+HOLD: Final = "WebSocket connection"
+"""The reason for which a connection keeps the program alive."""
 
 # The connections whose tasks are running, each with the event of its close.
-_open: Final[dict[OutboundConnection, trio.Event]] = per_run({})
+_open: Final[dict[ClientLink, trio.Event]] = per_run({})
 
 # `websockets` parses all frames of one read without a checkpoint, and a frame may have 2 bytes.
 _READ_SIZE: Final = 4096
@@ -76,16 +79,25 @@ _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
 
 
-class OutboundConnection:
-    """A connection to a WebSocket server. The process `owner` waits until it is established.
+class Timeouts(NamedTuple):
+    """The seconds for the opening handshake, between a pong and the next ping, and for a pong."""
+
+    handshake: float
+    ping_interval: float
+    pong: float
+
+
+class ClientLink(ABC):
+    """A connection to a WebSocket server. The process `caller` waits until it is established.
 
     Attributes:
         unsent: The number of bytes that wait to be written.
         has_input: Whether any bytes have been read, or left unread, since the last ping.
     """
 
-    def __init__(self, owner: Process, wrap: Callable[..., Any], options: Options) -> None:
+    def __init__(self, caller: Process, options: Options, timeouts: Timeouts) -> None:
         self.options = options
+        self.timeouts = timeouts
         self.protocol: str | None = None
         # Exists while reading is paused.
         self._resumed: trio.Event | None = None
@@ -100,16 +112,47 @@ class OutboundConnection:
         self._write_due = inf
         # The TCP socket, once the handshake is complete.
         self._stream: Any = None
+        # The cause of a close without the server's close frame.
         self._failure = LOST
         self._outbox_ready = trio.Event()
         self._is_leaving = self.closed = False
-        self._owner = owner
-        self._wrap = wrap
-        # The connection's number in the log.
+        self._caller = caller
+        # The connection's number and process in the log.
         self._number = new_id()
-        # Exists once the handshake is complete.
-        self._session: Session | None = None
+        self._process = caller
+        self._is_established = False
+        # `start` takes the hold.
+        self._has_hold = True
         self.scope = trio.CancelScope()
+
+    # Events for subclasses.
+
+    @abstractmethod
+    def _on_open(self, url: str) -> object:
+        """Handle the completed handshake, and return the value for the caller."""
+
+    @abstractmethod
+    def _on_message(self, message: str | bytes) -> None:
+        """Handle a text or binary message."""
+
+    @abstractmethod
+    def _on_close(self, received: CloseFrame | None) -> None:
+        """Handle the server's close frame, or else `_failure`, on an established connection."""
+
+    def _on_written(self) -> None:  # noqa: B027 - optional
+        """Handle a decrease of `unsent`."""
+
+    def _on_silence(self) -> None:
+        """Handle a ping without an answer."""
+        self.abort()
+
+    def on_program_exit(self) -> None:  # noqa: B027 - optional
+        """Begin to close, if the exit of all processes has not had that effect."""
+
+    def _release_hold(self) -> None:
+        if self._has_hold:
+            self._has_hold = False
+            scheduler.release(HOLD)
 
     # The Trio tasks.
 
@@ -122,14 +165,12 @@ class OutboundConnection:
                 async with _connect(url, self) as socket, trio.open_nursery() as nursery:
                     self.protocol = socket.subprotocol
                     self._stream = _tcp_socket(socket.stream)
-                    session = self._session = open_session(self, _label(url), self._wrap)
-                    session.own(self._owner)
-                    shutdown.begin(self)
-                    self._owner.resume(self, Ok(session.socket))
+                    self._caller.resume(self, Ok(self._on_open(url)))
+                    self._is_established = True
                     nursery.start_soon(self._write, socket)
                     nursery.start_soon(self._time_writes)
                     nursery.start_soon(self._ping, socket)
-                    close_frame = await self._read(socket, session)
+                    close_frame = await self._read(socket)
                     # If an invalid message is followed by a full queue, the reader task of
                     # `websockets` stays paused and would never exit by itself.
                     self.scope.cancel()
@@ -138,23 +179,22 @@ class OutboundConnection:
             drop_tracebacks(error)
         finally:
             self._is_leaving = self.closed = True
-            if self._session is None:
-                self._owner.resume(self, Err(problem))
+            if self._is_established:
+                self._on_close(close_frame)
             else:
-                self._session.end((close_frame or self._failure).text)
+                self._caller.resume(self, Err(problem))
             # Reference cycles inside `websockets` may keep this frame, and thus the connection.
-            del self._wrap
             self._stream = None
             self._outbox.clear()
             self.unsent = 0
             _open.pop(self).set()
-            scheduler.release(_HOLD)
+            self._release_hold()
 
     async def _ping(self, socket: ClientConnection) -> None:
         # The heartbeat of `websockets` would miss a pong that is behind unread messages.
         with suppress(ConnectionClosed):
             while True:
-                await trio.sleep(PING_INTERVAL)
+                await trio.sleep(self.timeouts.ping_interval)
                 self.has_input = self._resumed is not None
                 pong = await socket.ping(ack_on_close=True)
                 await self._await_pong(pong)
@@ -163,15 +203,15 @@ class OutboundConnection:
 
     async def _await_pong(self, pong: trio.Event) -> None:
         """Abort the connection unless input arrives, or the output before the ping still flows."""
-        traffic, seconds = read_traffic(self._stream), PEER_TIMEOUT
+        traffic, seconds = read_traffic(self._stream), self.timeouts.pong
         while seconds > 0:
             with trio.move_on_after(seconds):
                 await pong.wait()
             if pong.is_set() or self.has_input:
                 return
             before, traffic = traffic, read_traffic(self._stream)
-            seconds = time_left(before, traffic, PEER_TIMEOUT, counts_input=True)
-        self.abort()
+            seconds = time_left(before, traffic, self.timeouts.pong, counts_input=True)
+        self._on_silence()
 
     async def _time_writes(self) -> None:
         """Drop a server that stops reading, for which `websockets` has no timeout."""
@@ -186,17 +226,24 @@ class OutboundConnection:
                     return
                 self._write_due = now + seconds
 
-    async def _read(self, socket: ClientConnection, session: Session) -> CloseFrame:
+    async def _read(self, socket: ClientConnection) -> CloseFrame | None:
+        """Read all messages. Return the server's close frame, or set `_failure`."""
         try:
             while True:
                 message = await socket.recv()
                 self.has_input = True
-                session.receive(message)
+                self._on_message(message)
                 del message
                 if self._resumed is not None and not self._is_lost:
                     await self._resumed.wait()
         except ConnectionClosed as closed:
-            return _closing(closed)
+            if (violation := _violation(closed)) is not None:
+                self._failure = violation
+            elif closed.rcvd is not None:
+                # 1005 represents a close frame without a code.
+                code = 1000 if closed.rcvd.code == 1005 else int(closed.rcvd.code)
+                return CloseFrame(code, closed.rcvd.reason, b"")
+            return None
 
     async def _write(self, socket: ClientConnection) -> None:
         with suppress(ConnectionClosed):
@@ -226,8 +273,9 @@ class OutboundConnection:
         finally:
             self._write_due = inf
         self.unsent -= end
+        self._on_written()
 
-    # Methods for the session.
+    # Methods for the program's side.
 
     def send_message(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
@@ -256,8 +304,7 @@ class OutboundConnection:
     def drop_slow_peer(self) -> None:
         """Abort the connection because the server reads too slowly or not at all."""
         if not self.scope.cancel_called:
-            assert self._session is not None
-            report_slow_peer(self._number, self._session.socket)
+            report_slow_peer(self._number, self._process)
             self._failure = SLOW_PEER
             self.abort()
 
@@ -273,11 +320,47 @@ class OutboundConnection:
             self._last_frame = CloseFrame(code, fit_reason(reason), b"")
             self._outbox_ready.set()
 
+
+class OutboundConnection(ClientLink):
+    """A connection that is the transport of a session, whose owner is the process `owner`."""
+
+    def __init__(self, owner: Process, wrap: Callable[..., Any], options: Options) -> None:
+        super().__init__(owner, options, Timeouts(HANDSHAKE, PING_INTERVAL, PEER_TIMEOUT))
+        self._wrap = wrap
+        # Exists once the handshake is complete.
+        self._session: Session | None = None
+
+    @override
+    async def run(self, url: str) -> None:
+        try:
+            await super().run(url)
+        finally:
+            # Reference cycles inside `websockets` may keep the connection.
+            del self._wrap
+
+    @override
+    def _on_open(self, url: str) -> Process:
+        self._session = open_session(self, _label(url), self._wrap)
+        self._session.own(self._caller)
+        self._process = self._session.socket
+        shutdown.begin(self)
+        return self._process
+
+    @override
+    def _on_message(self, message: str | bytes) -> None:
+        assert self._session is not None
+        self._session.receive(message)
+
+    @override
+    def _on_close(self, received: CloseFrame | None) -> None:
+        assert self._session is not None
+        self._session.end((received or self._failure).text)
+
     def depart(self) -> None:
         """Send `Close` to the owner because the program is shutting down."""
         assert self._session is not None
         # A key closes its sockets when it moves, so that it can connect again on the next node.
-        if (key := key_role(self._owner)) is None or not key.can_move:
+        if (key := key_role(self._caller)) is None or not key.can_move:
             self._session.end(failure(shutdown.AWAY, "").text)
 
     def disconnect(self, code: int, reason: str) -> None:
@@ -307,20 +390,16 @@ def _tcp_socket(stream: Any) -> Any:
     return stream.socket
 
 
-def _closing(closed: ConnectionClosed) -> CloseFrame:
-    """Return the code and the reason that the program gets for a closed connection."""
+def _violation(closed: ConnectionClosed) -> CloseFrame | None:
+    """Return the code and the reason if the client has rejected the server's input."""
     # The server's close frame may already have arrived when an earlier message is rejected.
     if isinstance(closed.__cause__, UnicodeDecodeError):
         return CloseFrame(1007, "invalid UTF-8", b"")
     if isinstance(closed.__cause__, TooManyFragments):
         return CloseFrame(1009, "too many fragments", b"")
-    if closed.rcvd is not None:
-        # 1005 represents a close frame without a code.
-        code = 1000 if closed.rcvd.code == 1005 else int(closed.rcvd.code)
-        return CloseFrame(code, closed.rcvd.reason, b"")
-    if closed.sent is not None and closed.sent.code in (1002, 1007, 1009):
+    if closed.rcvd is None and closed.sent is not None and closed.sent.code in (1002, 1007, 1009):
         return CloseFrame(int(closed.sent.code), closed.sent.reason, b"")
-    return LOST
+    return None
 
 
 def _check_url(url: str) -> None:
@@ -349,14 +428,14 @@ class _ProxiedConnect(connect):
         return await super().open_tcp_stream()
 
 
-async def _receive(link: OutboundConnection, receive_some: Callable[..., Any]) -> Any:
+async def _receive(link: ClientLink, receive_some: Callable[..., Any]) -> Any:
     data = await receive_some(_READ_SIZE)
     link.has_input = True
     return data
 
 
 def _create_connection(
-    link: OutboundConnection, nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any
+    link: ClientLink, nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any
 ) -> Any:
     # A bound method would form a reference cycle with the stream.
     receive_some = partial(type(stream).receive_some, weak_proxy(stream))
@@ -364,7 +443,7 @@ def _create_connection(
     return ClientConnection(nursery, stream, *rest, **options)
 
 
-def _connect(url: str, link: OutboundConnection) -> connect:
+def _connect(url: str, link: ClientLink) -> connect:
     _check_url(url)
     options = link.options
     context: ssl.SSLContext | None = None
@@ -378,7 +457,7 @@ def _connect(url: str, link: OutboundConnection) -> connect:
         # Without compression, the declared length of a frame is its real size.
         compression=None,
         user_agent_header="Mesh",
-        open_timeout=HANDSHAKE,
+        open_timeout=link.timeouts.handshake,
         ping_interval=None,
         close_timeout=PEER_TIMEOUT,
         max_size=options.max_message_size,
@@ -396,12 +475,12 @@ def _text_of(error: Exception) -> str:
     return errors.text_of(error)
 
 
-def start(me: Process, url: str, link: OutboundConnection) -> Generator[Any, Any, Variant]:
-    """Connect `link` to a server. Return `Ok(socket)` or `Err(message)`."""
+def start(me: Process, url: str, link: ClientLink) -> Generator[Any, Any, Variant]:
+    """Connect `link` to a server. Return `Ok` with the socket or the handle, or `Err(message)`."""
     for observer in OBSERVERS:
         observer.stream_requested()
     # The task releases this. Until it starts, the program would seem to have finished.
-    scheduler.hold(_HOLD)
+    scheduler.hold(HOLD)
     _open[link] = trio.Event()
     if _wait_until_closed not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_wait_until_closed)
@@ -417,5 +496,7 @@ def start(me: Process, url: str, link: OutboundConnection) -> Generator[Any, Any
 
 async def _wait_until_closed() -> None:
     """Let the connections write their last messages, also after `exit`."""
+    for link in _open:
+        link.on_program_exit()
     while _open:
         await next(iter(_open.values())).wait()

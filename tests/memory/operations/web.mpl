@@ -190,6 +190,16 @@ fn replies(address :: String, frame :: Frame) -> Bool do
   confirmed()
 end
 
+# The second echo is never read.
+fn polls(payload :: String) -> Bytes ! String do
+  let connection = WsClient.connect(socket_url("/owned"), WsClient.options())?
+  WsClient.send_text(connection, payload)?
+  WsClient.send_bytes(connection, String.to_bytes(payload))?
+  let message = WsClient.recv(connection, long())?
+  WsClient.close(connection, 1000, "")?
+  Ok(message.data)
+end
+
 fn tcp_echo(socket :: Pid<Frame>) do
   receive do
     frame -> send(socket, frame)
@@ -240,6 +250,10 @@ pub fn run(name :: String, payload :: String) -> Bool do
       post("http://127.0.0.1:${port("SILENT_PORT")}", payload)
         |> Http.timeout(50)
     ).is_err()
+    "stage times out" -> Http.send(
+      post("http://localhost:${port("SILENT_PORT")}", payload)
+        |> Http.stage_timeout(:first_byte, 50)
+    ).is_err()
     "streamed response" -> echoes(url("/stream"), payload)
     "streamed response crashes" -> Http.send(post(url("/broken"), payload)).is_err()
     "stream" ->
@@ -263,6 +277,7 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "WebSocket as a pid" ->
       spawn(caller, payload)
       confirmed()
+    "polled WebSocket" -> polls(payload) == Ok(bytes)
     "WebSocket closes" -> replies(socket_url("/close"), Text(payload))
     "WebSocket handler crashes" -> replies(ws_url(), Text("c" <> payload))
     "WebSocket is refused" -> Job.await(

@@ -19,7 +19,7 @@ COMPILED_ONLY = {
     *("Debug.break", "HTTP.serve_tls", "Node.read_cookie", "Ws.serve_tls", "Ws.serve_tls/7"),
     *("Pg.connect", "Pg.create_daily_partitions_ahead", "Pg.create_extension"),
     *("Pg.create_gin_index", "Pg.create_range_partitioned_table", "Pg.listen"),
-    *("Pg.list_daily_partitions_before", "Test.assert_snapshot"),
+    *("Pg.list_daily_partitions_before", "Test.assert_snapshot", "HTTP.serve_tls_on"),
 }
 
 # The statements that precede an example, if its code or the name of its function matches.
@@ -63,6 +63,9 @@ VARIABLES = {
     r"\(client\b": "let client = Http.client()",
     r"\boptions\)|^Ws.*conn\b": 'let options = Ws.options() |> Ws.protocols(["chat.v2"])',
     r"^Ws.*(\(conn,|conn\))": "let conn = accept(options)",
+    r"\(connection,": (
+        'let connection = WsClient.connect("wss://example.com/live", WsClient.options())?'
+    ),
     r"^Tcp\.flush": 'let socket = Tcp.connect("echo.example", 7, Socket)?',
     # Workflows
     r"\(run\b": 'let run = Workflow.start("review-1", review)\nEntity.advance(0)',

@@ -186,7 +186,7 @@ RUN = """let run = Workflow.start("order-17", flow_EXAMPLE)
 Entity.advance(2000)
 assert_eq(Workflow.await(run, 20000), Ok(Ok(())))"""
 
-READS_REQUEST = r"Request\.|HTTP\.idempotency_key"
+READS_REQUEST = r"Request\.|HTTP\.(idempotency_key|request_id)"
 
 # The definitions and the body of the test for the examples whose name matches. The first match
 # counts. `EXAMPLE` is the function that runs the example, and `STATEMENTS` is its body.
@@ -225,7 +225,7 @@ CONTEXTS = {
         let reply = Sim.on("example.com", fn -> HTTP.get("http://127.0.0.1:8080/hello") end)
         assert_eq(reply, Ok(Ok("hello")))""",
     ),
-    r"Http\.|HTTP\.(get|post)|Tcp\.|Ws\.": (
+    r"Http\.|HTTP\.(get|post)|Tcp\.|Ws(Client)?\.": (
         "",
         SIMULATION % f'start_servers()\nSim.start("a", fn -> Timer.sleep(60000) end)\n{ON_A}',
     ),

@@ -1,0 +1,45 @@
+"""The options of `WsClient`, by their Int handles."""
+
+from collections import OrderedDict
+from dataclasses import dataclass
+from typing import Final
+
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.unique_ids import new_id
+from meshrt.web.client.errors import out_of_range
+from meshrt.web.websocket.frames import MESSAGE
+
+# A program cannot free options that it does not use, so the oldest are dropped beyond this number.
+_MAX_UNUSED: Final = 65_536
+
+
+@dataclass(slots=True)
+class PolledOptions:
+    """The unvalidated options of one connection. The timeouts are in milliseconds."""
+
+    connect_timeout: int = 10_000
+    heartbeat_timeout: int = 30_000
+    max_message_bytes: int = 1 << 20
+    queue_capacity: int = 256
+
+    def problem(self) -> str | None:
+        """Return the error message for the first invalid option, or None."""
+        return (
+            out_of_range("WsClient.connect_timeout", self.connect_timeout, 1, 120_000)
+            or out_of_range("WsClient.heartbeat_timeout", self.heartbeat_timeout, 1000, 300_000)
+            or out_of_range("WsClient.max_message_bytes", self.max_message_bytes, 1, MESSAGE)
+            or out_of_range("WsClient.queue_capacity", self.queue_capacity, 1, 65_536)
+        )
+
+
+UNUSED: Final[OrderedDict[int, PolledOptions]] = per_run(OrderedDict())
+"""The options that no connection has used, by handle. The oldest come first."""
+
+
+def create_options() -> int:
+    """Store the default options, and return their handle."""
+    if len(UNUSED) >= _MAX_UNUSED:
+        UNUSED.popitem(last=False)
+    handle = new_id()
+    UNUSED[handle] = PolledOptions()
+    return handle

@@ -1,0 +1,5 @@
+pub struct WsMessage do
+  text :: String
+end
+
+pub fn connect(name :: String) = WsMessage { text: "own ${name}" }
