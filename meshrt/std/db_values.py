@@ -60,7 +60,7 @@ def sqlite_execute(me: Process, db: Handle, sql: str, params: List) -> _Running:
 
     Example: Sqlite.execute_values(db, "SELECT ?, ?", [Text("tea"), Null])?
     """
-    return sqlite.execute(me, db, sql, _parameters(params))
+    return (yield from sqlite.execute(me, db, sql, _parameters(params)))
 
 
 def sqlite_query_now(db: Database, sql: str, params: List) -> Variant:
@@ -88,7 +88,7 @@ def pg_execute(me: Process, conn: Handle, sql: str, params: List) -> _Running:
 
     Example: Pg.execute_values(conn, "DELETE FROM beds WHERE crop = $1", [Text("leek")])  # => Ok(1)
     """
-    return pg.execute(me, conn, sql, _parameters(params))
+    return (yield from pg.execute(me, conn, sql, _parameters(params)))
 
 
 @mesh("Pg.query_values", f"(PgConn, {_ROWS}", suspends=True)
@@ -109,7 +109,7 @@ def pool_execute(me: Process, pool: Pool, sql: str, params: List) -> _Running:
 
     Example: Pool.execute_values(pool, "UPDATE beds SET width = $1", [Null])  # => Ok(2)
     """
-    return pools.execute(me, pool, sql, _parameters(params))
+    return (yield from pools.execute(me, pool, sql, _parameters(params)))
 
 
 @mesh("Pool.query_values", f"(PoolHandle, {_ROWS}", suspends=True)
