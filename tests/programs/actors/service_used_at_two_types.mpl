@@ -21,7 +21,7 @@ fn main() do
   let two = Writer.start("text")
   println(Writer.write(one, json { a: 1 }))
   println(Writer.write(two, 1))
-  println("${Writer.find(one, %{"a" => 1}, "b")}")
-  println("${Writer.find(one, %{"a" => true}, "b")}")
+  println("${Writer.find(one, %{"a" => 1}, "a")}")
+  println("${Writer.find(one, %{"a" => true}, "a")}")
   println("${Writer.same(one, 1)} ${Writer.same(one, "text")}")
 end

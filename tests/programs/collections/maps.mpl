@@ -4,7 +4,7 @@ fn main() do
   println("${ages} ${more} ${Map.size(more)}")
   println("${Map.get(more, "cyd")} ${Map.find(ages, "cyd")} ${Map.has_key(ages, "bob")}")
   println("${Map.keys(more)} ${Map.values(Map.delete(more, "ann"))}")
-  println("${Map.get(ages, "zoe")}")
+  println("${Map.get_or(ages, "zoe", 0)}")
   for {name, age} in more do
     println("${name}: ${age}")
   end

@@ -63,7 +63,7 @@ end
 
 fn count(m, words) do
   case words do
-    word :: rest -> count(Map.put(m, word, Map.get(m, word) + 1), rest)
+    word :: rest -> count(Map.put(m, word, Map.get_or(m, word, 0) + 1), rest)
     _ -> m
   end
 end

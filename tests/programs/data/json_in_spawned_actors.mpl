@@ -14,18 +14,18 @@ actor of_messages(boss :: Pid<String>) do
   of_messages(boss)
 end
 
-actor ending(boss :: Pid<String>, x, map) do
+actor ending(boss :: Pid<String>, x, numbers) do
   receive do
     _n -> ()
   end
 
   terminate do
-    send(boss, "ends: ${Json.encode([x])} ${Map.get(map, 2)}")
+    send(boss, "ends: ${Json.encode([x])} ${List.sum(numbers)}")
   end
 end
 
-actor absent(boss :: Pid<String>, map, key) do
-  send(boss, "${Map.get(map, key)}")
+actor summing(boss :: Pid<String>, numbers) do
+  send(boss, "${List.sum(numbers)}")
 end
 
 fn main() do
@@ -52,11 +52,11 @@ fn main() do
   receive do
     line -> println(line)
   end
-  send(spawn(ending, self(), json { e: 1 }, %{1 => 2}), 0)
+  send(spawn(ending, self(), json { e: 1 }, [0.5].take(0)), 0)
   receive do
     line -> println(line)
   end
-  spawn(absent, self(), %{"a" => 1}, "b")
+  spawn(summing, self(), [0.5].take(0))
   receive do
     line -> println(line)
   end

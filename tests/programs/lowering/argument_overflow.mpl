@@ -18,7 +18,7 @@ fn k1(a :: Int, opts) -> Int = a + Map.size(opts)
 
 fn k2(opts, a :: Int) -> Int = a + Map.size(opts)
 
-fn k3(opts :: Map<String, Int>) -> Int = Map.get(opts, "x") + 1
+fn k3(opts :: Map<String, Int>) -> Int = Map.get_or(opts, "x", 0) + 1
 
 fn p1(a :: Int, b :: Int) -> Int = a + b
 

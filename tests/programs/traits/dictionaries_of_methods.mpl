@@ -33,7 +33,7 @@ impl Sized for Box do
 end
 
 impl Counter for Map do
-  fn count(self, key) = Map.get(self, key)
+  fn count(self, key) = Map.values(Map.delete(self, key)).sum()
 end
 
 fn log(sink, value) = sink.write(value) <> sink.write("text")
@@ -52,5 +52,5 @@ fn main() do
   println(
     "${size(Box { item: [1.5].take(0) })} ${size("abc")} ${size([1])} ${[count_items("ab"), count_items("abc".to_bytes())]}"
   )
-  println("${count(%{"a" => 1.5}, "b")}")
+  println("${count(%{"a" => 1.5}, "a")}")
 end

@@ -35,16 +35,16 @@ fn main() do
   println("${at(["a", "b"], 1)} ${at(%{1 => "c"}, 1)} ${at(%{"k" => 1.5}, "k")}")
   println("${first([7])} ${first(%{0 => true})}")
   println("${cell([%{"x" => 1}], 0, "x")} ${cell(%{"x" => [2]}, "x", 0)}")
-  println("${total([1, 2], 0, 1)} ${total(%{:a => 0.5}, :a, :missing)}")
-  println("${score(%{"a" => 1}, "missing")} ${increment(%{}, "a")}")
+  println("${total([1, 2], 0, 1)} ${total(%{:a => 0.5}, :a, :a)}")
+  println("${score(%{"a" => 1}, "a")} ${increment(%{"a" => 0}, "a")}")
   # A type that nothing else determines is a list.
   println("${first(Json.decode("[4]").unwrap()) + 1}")
   let head = fn items -> first(items) end
   println("${head([1])} ${head(["x"])}")
   let get = fn items, key -> items[key] end
-  println("${get([1], 0)} ${get(%{:a => 0.5}, :b)} ${captured(%{"a" => 2}, "b")}")
+  println("${get([1], 0)} ${get(%{:a => 0.5}, :a)} ${captured(%{"a" => 2}, "a")}")
   let list = Snapshot.start(["y"])
   let map = Snapshot.start(%{"a" => true})
-  println("${Snapshot.read(list, 0)} ${Snapshot.read(map, "b")}")
-  spawn(show, %{"a" => 3}, "b")
+  println("${Snapshot.read(list, 0)} ${Snapshot.read(map, "a")}")
+  spawn(show, %{"a" => 3}, "a")
 end

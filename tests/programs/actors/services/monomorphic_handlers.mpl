@@ -1,4 +1,4 @@
-# A handler that encodes a parameter as JSON, or needs the zero value of its type, is monomorphic,
+# A handler that encodes a parameter as JSON, or looks it up in a map, is monomorphic,
 # because requests carry no type information. Other handlers stay generic.
 
 service Writer do
@@ -51,7 +51,7 @@ fn main() do
   println(write(writer, json { d: 1 }))
   Writer.keep(writer, json { e: 1 })
   println(Writer.kept(writer))
-  println("${Writer.find(writer, %{"a" => 1}, "b")}")
+  println("${Writer.find(writer, %{"a" => 1}, "a")}")
   println("${Writer.same(writer, 1)} ${Writer.same(writer, "text")}")
   let echo = Echo.start()
   println(text(echo, json { f: 1 }, 0))

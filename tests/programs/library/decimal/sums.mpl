@@ -19,6 +19,6 @@ fn main() do
     "${Math.max(dec("1.5"), dec("1.25"))} ${Math.min(dec("1.5"), dec("1.25"))} ${Math.abs(dec("-0.50"))} ${Math.abs(dec("0.0"))}"
   )
   println("${Math.clamp(dec("7"), dec("0"), dec("5.5"))}")
-  println("${at(%{"tea" => dec("4.50")}, "tea")} ${at(%{"tea" => 4}, "milk")}")
+  println("${at(%{"tea" => dec("4.50")}, "tea")} ${at(%{"tea" => 4}, "tea")}")
   println("${at(%{"tea" => dec("4.50")}, "milk")}")
 end

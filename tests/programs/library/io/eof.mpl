@@ -1,4 +1,4 @@
-# At end of input, every line read is empty.
+# At end of input, every read returns an `Err`.
 fn main() do
   println("[${IO.read_line()}] [${IO.read_line()}]")
   IO.eprintln("to standard error")

@@ -1,22 +1,16 @@
-fn sum(total, empties) do
+fn sum(total) do
   case IO.read_line() do
+    Ok("") -> sum(total)
     Ok(line) -> case String.to_int(line) do
-      Some(n) -> sum(total + n, 0)
-      None -> if line == "" do
-        if empties == 2 do
-          total
-        else
-          sum(total, empties + 1)
-        end
-      else
+      Some(n) -> sum(total + n)
+      None ->
         println("not a number: ${line}")
-        sum(total, 0)
-      end
+        sum(total)
     end
-    Err(reason) -> panic(reason)
+    Err(_) -> total
   end
 end
 
 fn main() do
-  println("${sum(0, 0)}")
+  println("${sum(0)}")
 end

@@ -10,7 +10,6 @@ end
 
 actor reader(boss :: Pid) do
   case IO.read_line() do
-    Ok("") -> send(boss, "end")
     Ok(line) ->
       send(boss, "read ${line}")
       reader(boss)

@@ -1,4 +1,4 @@
-# A missing key returns zero or false in a map of numbers or Bools, and panics in other maps.
+# A missing key panics, and the exit reason names the key.
 actor look() do
   let m = %{"k" => "v"}
   println(Map.get(m, "k"))
@@ -11,11 +11,6 @@ actor look_pair() do
 end
 
 fn main() do
-  println(
-    "${Map.get(%{"k" => 1}, "z")} ${Map.get(%{"k" => 1.5}, "z")} ${Map.get(%{"k" => true}, "z")}"
-  )
-  let counts = List.reduce(["a", "b", "a"], %{}, fn m, k -> Map.put(m, k, Map.get(m, k) + 1) end)
-  println("${counts}")
   Process.monitor(spawn(look))
   receive do
     (:down, _, _, reason) -> println(reason)

@@ -4,7 +4,7 @@ fn main() do
     |> Map.put("a", 1)
     |> Map.put("b", 2)
   println(
-    "${m |> Map.get("a")} ${m |> Map.has_key("b")} ${m |> Map.delete("a")} ${m |> Map.get("z")}"
+    "${m |> Map.get("a")} ${m |> Map.has_key("b")} ${m |> Map.delete("a")} ${m |> Map.get_or("z", 0)}"
   )
   println("${5 |> String.from()} ${2.5 |> String.from()} ${true |> String.from()}")
   println("${"-" |2> String.join(["a", "b"])}")

@@ -22,6 +22,6 @@ fn main() do
   println("${size("abc")} ${size([1])} ${size(1..5)}")
   let firsts = fn x -> x.take(2) end
   println("${firsts([1, 2, 3])} ${firsts(Iter.from(["a"])) |> List.collect()}")
-  fn via(store) = store.fetch("nope")
+  fn via(store) = store.fetch("a")
   println("${via(Store { items: %{"a" => 1} })} ${via(Store { items: %{"a" => true} })}")
 end

@@ -1,4 +1,4 @@
-# IEEE arithmetic: no panics, `%` is C's fmod, and NaN is unordered: `==` and `!=` are both false.
+# IEEE arithmetic: no panics, `%` is C's fmod, and NaN is unordered: only `!=` is true.
 fn nan() = 0.0 / 0.0
 
 fn main() do
