@@ -20,6 +20,7 @@ from meshc.types.constraints.fields import FieldBound, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output
 from meshc.types.constraints.json_mixes import is_json_or_text
 from meshc.types.constraints.rule_table import infer
+from meshc.types.constraints.send_status import as_status
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
 from meshc.types.constraints.traits import bound_names, note_zero, require, trait_bounds
@@ -69,6 +70,8 @@ def call_method(
     """
     if receiver is None:
         receiver = infer(cx, env, callee.object)
+    if callee.name in ("to_string", "inspect"):
+        receiver = as_status(cx, callee.object, receiver)
     receiver_type = prune(receiver)
     if not isinstance(receiver_type, TVar):
         return call_on(cx, env, callee, receiver_type, arguments)

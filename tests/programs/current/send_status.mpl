@@ -77,7 +77,7 @@ fn main() do
       |> send(:ping)
       |> Int.to_string()
   )
-  println(String.from(send(gone, :ping)))
+  println(String.from(send(gone, :ping)) <> send(gone, :ping).to_string())
   println("null pid: ${send(Process.whereis("nobody"), :ping)}")
 
   let busy = spawn(fn -> Timer.sleep(60000) end)

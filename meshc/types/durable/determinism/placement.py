@@ -28,7 +28,10 @@ _ELSEWHERE: Final = {
     "Workflow.sleep": "Timer.sleep",
 }
 # The prefixes of the library functions whose callbacks `uses` does not enter.
-_RUN_CALLBACKS: Final = ("Test.run", "Sim.", "Job.", "HTTP.", "Lease.", "Singleton.")
+_RUN_CALLBACKS: Final = (
+    *("Test.run", "Timer.apply_after"),
+    *("Sim.", "Job.", "HTTP.", "Lease.", "Singleton."),
+)
 
 
 def uses_workflows(cx: Context) -> bool:
