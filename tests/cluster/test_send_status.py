@@ -113,7 +113,7 @@ def test_status_tells_what_happened_to_a_message(
     receiver.end(signal.SIGKILL)
     sender.expect("unavailable 4")
     program("nodes", PROGRAM, node).expect(node)
-    sender.write("go on")
+    sender.write("continue")
     assert sender.end()[:2] == (0, ["restarted 1"])
 
 

@@ -85,7 +85,7 @@ def test_signal_finishes_requests_before_serve_returns(start: Start, number: int
         # Without the flag, a second signal would exit at once.
         program.process.send_signal(number)
         assert not program.unseen()
-        program.write("go on")
+        program.write("continue")
         response = busy.read_response()
         assert (response.body, response.fields["connection"]) == ("finished", "close")
     assert program.end()[:2] == (0, ["returned true"])
@@ -113,7 +113,7 @@ def test_request_that_outlasts_the_timeout_is_closed(start: Start) -> None:
         program.process.send_signal(signal.SIGTERM)
         program.expect("returned true")
         assert client.read_to_end() == b""
-    program.write("go on")
+    program.write("continue")
     assert program.end()[0] == 3
 
 
