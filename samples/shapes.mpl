@@ -4,9 +4,9 @@
 #
 # Output:
 #
-#   [square of 2, square of 3]
-#   5x1 and square of 3 cover 14
-#   the roundest is circle of 2
+#   [square of 2.0, square of 3.0]
+#   5.0x1.0 and square of 3.0 cover 14.0
+#   the roundest is circle of 2.0
 #   not a figure: blob
 interface Figure do
   fn area(self) -> Float

@@ -268,3 +268,16 @@ end
 """
     sources = edited("pub fn gross(cents :: Int) -> Int = Rates.taxed(cents)\n", helpers)
     assert digest(sources) == "68f7ba6a837726555ecee93a258a28af"
+
+
+def test_lookups_in_generic_functions_keep_the_digest() -> None:
+    """The digest is that of 0.6.0, in which these functions used the zero of their values."""
+    helpers = """\
+fn look(table, key) = Map.get(table, key)
+fn at(items, key) = items[key]
+pub fn gross(cents :: Int) -> Int do
+  if look(%{1 => true}, 1) do look(%{1 => cents}, 1) else at(%{2 => 0}, 2) end
+end
+"""
+    sources = edited("pub fn gross(cents :: Int) -> Int = Rates.taxed(cents)\n", helpers)
+    assert digest(sources) == "47f8aef9b99dbccf6f288c582682dd33"
