@@ -110,6 +110,14 @@ def connect(me: Process, url: str, options: int) -> Generator[Any, Any, Variant]
     return (yield from start(me, url, connection))
 
 
+def _find(handle: int) -> PolledConnection | None:
+    try:
+        return CONNECTIONS.get(handle)
+    except ImportError:
+        # Without `websockets`, no handle is valid.
+        return None
+
+
 @mesh("WsClient.send_text", "(Int, String) -> Result<(), String>", suspends=True)
 def send_text(me: Process, connection: int, text: str) -> Generator[Any, Any, Variant]:
     """Send a text message. Returns `Err` if it is too large, or if the connection is closed.
@@ -132,7 +140,7 @@ def send_bytes(me: Process, connection: int, data: bytes) -> Generator[Any, Any,
 
 
 def _send(me: Process, connection: int, message: str | bytes) -> Generator[Any, Any, Variant]:
-    link = CONNECTIONS.get(connection)
+    link = _find(connection)
     return Err(_UNKNOWN) if link is None else (yield from link.send(me, message))
 
 
@@ -148,7 +156,7 @@ def recv(me: Process, connection: int, ms: int) -> Generator[Any, Any, Variant]:
     Example: WsClient.send_text(connection, "hello")?
              WsClient.recv(connection, 5000)?.data.to_string()  # => Ok("hello")
     """
-    link = CONNECTIONS.get(connection)
+    link = _find(connection)
     return Err(_UNKNOWN) if link is None else (yield from link.receive(me, ms))
 
 
@@ -161,7 +169,7 @@ def close(connection: int, code: int, reason: str) -> Variant:
 
     Example: WsClient.close(connection, 1000, "done")  # => Ok(())
     """
-    link = CONNECTIONS.get(connection)
+    link = _find(connection)
     return Err(_UNKNOWN) if link is None else link.close(code, reason)
 
 

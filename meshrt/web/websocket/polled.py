@@ -136,7 +136,7 @@ class PolledConnection(ClientLink):
         while self.unsent > HIGH_WATER_MARK and not self._is_leaving:
             yield from _holding(self._senders.wait(me))
         if self.send_message(message):
-            return Ok(())
+            return Ok(None)
         self._report_close()
         return self._last if isinstance(self._last, Err) else Err(_CLOSED)
 
@@ -176,7 +176,7 @@ class PolledConnection(ClientLink):
         if fit_reason(reason) != reason:
             return Err("WsClient.close: the reason must be at most 123 bytes of UTF-8")
         self._free(code, reason)
-        return Ok(())
+        return Ok(None)
 
     # Lifetime.
 

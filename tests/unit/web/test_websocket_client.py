@@ -2,6 +2,7 @@
 
 import os
 import runpy
+import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -329,3 +330,18 @@ def test_only_the_client_needs_websockets(monkeypatch: pytest.MonkeyPatch) -> No
     with pytest.raises(StopIteration) as returned:
         next(ws_client.connect(None, "ws://localhost:1", print))
     assert returned.value.value._0.endswith("pip install 'mesh-lang-py[websocket]'")
+
+
+@pytest.mark.slow
+def test_polled_client_reports_the_missing_package(tmp_path: Path) -> None:
+    (tmp_path / "websockets.py").write_text("raise ImportError(name='websockets')")
+    path = tmp_path / "program.mpl"
+    path.write_text(
+        "fn main() do\n"
+        '  println("${WsClient.connect("nonsense", WsClient.options())} ${WsClient.recv(1, 0)}")\n'
+        "end\n"
+    )
+    environment = {**os.environ, "PYTHONPATH": str(tmp_path)}
+    command = [sys.executable, "-m", "meshc", "run", str(path)]
+    done = subprocess.run(command, capture_output=True, text=True, env=environment, timeout=120)
+    assert done.stdout.endswith("[websocket]') Err(closed or unknown WebSocket handle)\n"), done

@@ -114,6 +114,20 @@ test("the real client talks to the real server") do
   end)
 end
 
+test("stages and polled sockets use the virtual clock") do
+  Sim.run(1, fn ->
+    start()
+    let request = Http.build(:get, "http://a:8080/slow")
+      |> Http.stage_timeout(:first_byte, 20)
+    assert(error(Http.send(request).map(fn r -> r.body end)).starts_with("TIMEOUT_FIRST_BYTE"))
+    assert_eq(Http.metrics().timeouts, 1)
+    let connection = WsClient.connect("ws://a:8080/owned", WsClient.options()).unwrap()
+    assert_eq(WsClient.recv(connection, 100000), Err("TIMEOUT: WebSocket receive"))
+    assert_eq(WsClient.send_text(connection, "hello"), Ok(()))
+    assert_eq(WsClient.recv(connection, 1000).unwrap().data, "hello".to_bytes())
+  end)
+end
+
 test("a socket is a pid") do
   Sim.run(4, fn ->
     start()
