@@ -361,8 +361,9 @@ def metrics() -> HttpClientMetrics:
     `requests` counts a request with its redirects once, and `in_flight` counts those that are not
     over. `cancellations` counts stopped streams, and requests whose process was terminated.
     `response_bytes` counts decompressed bodies. The fields that end in `_micros` add up the time of
-    the stages of `Http.stage_timeout`, and of whole requests. A timeout counts in `timeouts`, and
-    any other failure to connect in `dns_failures`, `connect_failures` or `tls_failures`.
+    the stages of `Http.stage_timeout`, and of whole requests. `first_byte_micros` includes the
+    sending. A timeout counts in `timeouts`, and any other failure to connect in `dns_failures`,
+    `connect_failures` or `tls_failures`.
 
     Example: Http.send(request)?
              Http.metrics().in_flight  # => 0

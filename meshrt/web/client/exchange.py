@@ -74,7 +74,8 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
         return _failure(errors.timed_out(ms))
-    except trio.Cancelled:
+    # Parallel connection attempts raise their cancellations as a group.
+    except trio.Cancelled, BaseExceptionGroup:
         COUNTERS.totals["cancellations"] += 1
         raise
     except (*TRANSPORT_ERRORS, httpx2.InvalidURL, RequestError, ValueError, ImportError) as error:

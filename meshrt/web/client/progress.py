@@ -11,6 +11,7 @@ from math import inf
 from time import monotonic
 from typing import Final, Self
 
+import httpcore2
 import trio
 
 from meshrt.web.client.errors import RequestError
@@ -30,6 +31,7 @@ _TIMES: Final = {
     "resolve": "dns_micros",
     "connect": "connect_micros",
     "tls": "tls_micros",
+    "send": "first_byte_micros",
     "first_byte": "first_byte_micros",
 }
 _FAILURES: Final = {"resolve": "dns_failures", "connect": "connect_failures", "tls": "tls_failures"}
@@ -91,6 +93,11 @@ class Progress:
         stage = _STAGES.get(event.partition(".")[2])
         if stage is not None:
             self.enter(stage)
+            if not self._timeouts and isinstance(
+                request := details.get("request"), httpcore2.Request
+            ):
+                # Only timeouts need the later events, which cost 4 % of a small request.
+                request.extensions.pop("trace", None)
         elif self._stage in _FAILURES and isinstance(details.get("exception"), Exception):
             self._totals[_FAILURES[self._stage]] += 1
 

@@ -166,6 +166,25 @@ def test_next_address_is_tried_after_a_refusal_or_a_delay(
     assert counts() == {"requests": 1, "response_bytes": 3}
 
 
+def test_cancellation_among_parallel_connection_attempts_is_counted(
+    monkeypatch: pytest.MonkeyPatch, closed_port: int
+) -> None:
+    scope = trio.CancelScope()
+
+    async def cancel(*_target: object) -> None:
+        scope.cancel()
+        await trio.sleep_forever()
+
+    async def ask() -> None:
+        with scope:
+            await exchange.send(Pool(max_idle=0), Request("GET", "http://several.invalid/"))
+
+    monkeypatch.setattr(network, "_connect_to", cancel)
+    resolve_with(monkeypatch, lambda: [closed_port])
+    trio.run(ask)
+    assert counts() == {"requests": 1, "cancellations": 1}
+
+
 def test_failures_are_counted_and_classified(
     monkeypatch: pytest.MonkeyPatch, closed_port: int, tmp_path: Path
 ) -> None:
