@@ -25,6 +25,7 @@ from meshc.syntax.tree import (
     Name,
     Param,
     Pattern,
+    PWildcard,
     Receive,
     Span,
     Statement,
@@ -240,13 +241,24 @@ def _arm(cx: TreeBuilder, n: Node) -> Arm:
 
 @rule("bare_arm")
 def _bare_arm(cx: TreeBuilder, n: Node) -> Arm:
+    span, guard = cx.span(n), build_guard(cx, n.children[1])
+    broken = Block(Span(span.end, span.end), (ErrorExpr(span),))
+    if _is_call(cx, n.start):
+        advice = "a body of several statements starts on the line below its `->`"
+        cx.problem(n, "expected an arm, found a call", help=advice)
+        return Arm(span, PWildcard(span), guard, broken)
     pattern: Pattern = cx.walk(n.children[0])
-    # Error recovery replaces a broken arm with an ERROR token, which needs no second error.
+    # Error recovery replaces a broken part with an ERROR token, which needs no second error.
     if _ERROR in cx.kinds[n.start : n.end]:
-        body = Block(Span(cx.ends[n.end - 1], cx.ends[n.end - 1]), (ErrorExpr(cx.span(n)),))
-    else:
-        body = Block(pattern.span, (rebuild(cx, pattern),))
-    return Arm(cx.span(n), pattern, build_guard(cx, n.children[1]), body)
+        return Arm(span, pattern, guard, broken)
+    return Arm(span, pattern, guard, Block(pattern.span, (rebuild(cx, pattern),)))
+
+
+def _is_call(cx: TreeBuilder, at: int) -> bool:
+    """Return whether a call of a function, which looks like a pattern, starts at the token `at`."""
+    while cx.kinds[at + 1] == CODE["."]:
+        at += 2
+    return cx.kinds[at : at + 2] == _ID + CODE["("] and cx.word(at)[:1].islower()
 
 
 def build_timeout(cx: TreeBuilder, n: Node) -> Expr:

@@ -35,12 +35,14 @@ class Names:
         scopes: The span and local names of each scope, outermost first.
         words: The module's tokens.
         closures: The patterns that are closure parameters.
+        rebuilt: The variables of arms without `->`, which are used without a second occurrence.
     """
 
     occurrences: list[Occurrence]
     scopes: list[tuple[Span, Scope]]
     words: TokenIndex
     closures: set[tree.Node]
+    rebuilt: set[Symbol]
 
     def replacement(self, place: Occurrence, text: str) -> str:
         """Return the source that replaces `place` with `text`.
@@ -110,7 +112,7 @@ def names_of(
     unique = {(name.span, name.role): name for name in reversed(walk.occurrences)}
     walk.scopes.sort(key=lambda scope: (scope[0].start, -scope[0].end))
     occurrences = sorted(unique.values(), key=lambda name: (name.span, name.role != SHORTHAND))
-    return Names(occurrences, walk.scopes, words, walk.closures)
+    return Names(occurrences, walk.scopes, words, walk.closures, walk.rebuilt)
 
 
 class _Walk:
@@ -136,6 +138,7 @@ class _Walk:
         self.name = meanings.scope.name
         self.words = words
         self.closures: set[tree.Node] = set()
+        self.rebuilt: set[Symbol] = set()
         self.occurrences: list[Occurrence] = []
         self.scopes: list[tuple[Span, Scope]] = []
 
@@ -480,6 +483,16 @@ class _Walk:
         for child in children(node):
             self.visit(child, inner)
 
+    def arm(self, node: tree.Arm, scope: Scope) -> None:
+        if not node.is_bare:
+            self.visit_scope(node, scope)
+            return
+        inner, first = dict(scope), len(self.occurrences)
+        self.scopes.append((node.span, inner))
+        self.visit(node.pattern, inner)
+        self.rebuilt.update(name.symbol for name in self.occurrences[first:])
+        self.visit(node.guard, inner)
+
     def closure(self, node: tree.Closure, scope: Scope) -> None:
         for clause in node.clauses:
             self.closures.update(param.pattern for param in clause.params)
@@ -574,7 +587,7 @@ _Walk.rules = {
     tree.Block: _Walk.block,
     tree.Clause: _Walk.visit_scope,
     tree.Closure: _Walk.closure,
-    tree.Arm: _Walk.visit_scope,
+    tree.Arm: _Walk.arm,
     tree.For: _Walk.for_,
     tree.Name: _Walk.expression_name,
     tree.Field: _Walk.field,

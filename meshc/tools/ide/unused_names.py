@@ -26,6 +26,7 @@ def unused_names(analysis: Analysis) -> list[Diagnostic]:
         return []
     names = analysis.names.occurrences
     used = {name.symbol for name in names if name.role not in (DEFINITION, IMPORT)}
+    used |= analysis.names.rebuilt
     hints = [*_imports(analysis, names, used), *_definitions(analysis, names, used)]
     hints.sort(key=lambda hint: hint.span)
     return hints

@@ -142,7 +142,7 @@ def _excludes(handler: tree.Handler, first: tree.Node, second: tree.Node) -> boo
             if sum(_contains(block, first) != _contains(block, second) for block in blocks) == 2:
                 return True
         elif (
-            isinstance(node, tree.Block)
+            isinstance(node, tree.Block | tree.Return)
             and not _contains(node, second)
             and all(isinstance(last, tree.Return) for last in final_statements(node))
         ):

@@ -64,8 +64,7 @@ def _check_part(cx: Context, pattern: tree.Pattern, rebuilt: tree.Node) -> None:
         for part, arg in zip(pattern.args or (), rebuilt.args, strict=True):
             _check_part(cx, part, arg)
     elif variant.payload:
-        names = ", ".join(f"x{at + 1}" for at in range(len(variant.payload)))
-        advice = f"name its fields, as in `{variant.ref.name}({names})`"
+        advice = f"write `{variant.pattern}` with a name in place of each `_`"
         _report(cx, pattern, f"`{variant.ref.name}` without its fields", advice)
     else:
         cx.rebuilt_variants[rebuilt] = variant

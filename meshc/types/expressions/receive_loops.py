@@ -145,12 +145,14 @@ class _Search:
             self._is_bound(_subjects(node))
             and any(isinstance(part, tree.Return) for part in _own_nodes(node))
             for node in _own_nodes(statement)
-            if isinstance(node, tree.Branching)
+            if isinstance(node, tree.Branching | tree.Binary)
         )
 
 
-def _subjects(node: tree.Branching) -> list[tree.Node]:
-    """Return the expressions that choose a block. The senders choose that of a `receive`."""
+def _subjects(node: tree.Branching | tree.Binary) -> list[tree.Node]:
+    """Return the expressions that choose what runs. The senders choose that for a `receive`."""
+    if isinstance(node, tree.Binary):
+        return [node.left] if node.op in ("and", "or") else []
     return [] if isinstance(node, tree.Receive) else selectors(node)
 
 

@@ -286,6 +286,10 @@ class ExpressionGenerator(ABC):
         is_generic = bool(scope.named(T))
         if scope.returns is not None and scope.returns.name in ("Option", "Result"):
             forms.append((3, self._try))
+        if scope.returns is not None:
+            forms.append((0.8, self._return))
+        if type_.name in ("Option", "Result"):
+            forms.append((1.5, self._rebuilt))
         if not scope.in_impl:
             forms.append((8 if is_generic else 1, self._trait_call))
         if not scope.in_impl and not is_generic and self.has_room():
@@ -473,6 +477,27 @@ class ExpressionGenerator(ABC):
         if scope.returns.name == "Result" and self.chance(0.7):
             return f'Option.ok_or({self._operation(of("Option", type_), scope, depth)}, "no")?'
         return f"{self._operation(of(scope.returns.name, type_), scope, depth)}?"
+
+    def _return(self, type_: Type, scope: Scope, depth: int) -> str:
+        """Return an expression that leaves the function, always or under a condition."""
+        assert scope.returns is not None
+        leaves = f"(return {self.expression(scope.returns, scope, depth)})"
+        if self.chance(0.4):
+            return leaves
+        test = self.expression(BOOL, scope, depth)
+        if type_ == BOOL:
+            return f"({test} {self.rng.choice(['and', 'or'])} {leaves})"
+        return f"(case {test} do true -> {leaves}; false -> {self.leaf(type_, scope)}; end)"
+
+    def _rebuilt(self, type_: Type, scope: Scope, depth: int) -> str:
+        """Return a `case` on an Option or a Result, one of whose arms has no `->`."""
+        name = self.fresh("v")
+        full, empty = ("Some", "None") if type_.name == "Option" else ("Ok", f"Err({name})")
+        patterns = [f"{full}({name})", empty]
+        self.rng.shuffle(patterns)
+        arms = [patterns[0], f"{patterns[1]} -> {self.leaf(type_, scope)}"]
+        self.rng.shuffle(arms)
+        return f"(case {self.expression(type_, scope, depth)} do {'; '.join(arms)} end)"
 
     def _conditional(self, type_: Type, scope: Scope, depth: int) -> str:
         return f"({self.branches(scope, lambda inner: self.expression(type_, inner, depth))})"

@@ -144,11 +144,6 @@ fn wraps_unit(ok :: Bool) -> () ! String do
   Err("refused")
 end
 
-fn on_the_next_line() -> Int do
-  let x = return 27
-  x
-end
-
 fn main() do
   println("${with_or(true)} ${with_or(false)} ${with_and(true)} ${with_and(false)}")
   println("${in_argument()} ${in_let()} ${in_typed_let()} ${in_pattern_let()} ${whole_body()}")
@@ -158,7 +153,7 @@ fn main() do
   println("${in_map()} ${in_struct()} ${in_update(Point { x: 0, y: 0 })} ${in_json()}")
   println("${in_interpolation()} ${in_index()} ${in_variant()} ${as_subject()} ${as_receiver()}")
   println("${as_callee()} ${twice()} ${in_while()} ${as_source()}")
-  println("${first_even([1, 4, 6])} ${first_even([1, 3])} ${on_the_next_line()}")
+  println("${first_even([1, 4, 6])} ${first_even([1, 3])}")
   println("${count_down(300_000)} ${copy([1, 2, -1, 3])} ${ping(300_001)}")
   println("${wraps_unit(true)} ${wraps_unit(false)}")
   println("${List.map([1, -2, 3], fn n -> n > 0 and (return false) or true end)}")

@@ -16,6 +16,7 @@ OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn tw
     [
         ('fn main() do\n  let a = 1\n  println("")\nend', ["a"]),
         ('fn main() do\n  let _a = 1\n  println("")\nend', []),
+        ('fn main() = println(case "a" do "" -> "b"; text end)', []),
         ('fn f() = 1\n\nfn main() = println("")', ["f"]),
         ('pub fn f() = 1\n\nfn main() = println("")', []),
         ('fn main() do\n  List.each([1], fn n -> println("") end)\nend', ["n"]),

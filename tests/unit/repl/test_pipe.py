@@ -38,6 +38,8 @@ def test_values_are_printed_with_their_types(tmp_path: Path) -> None:
         "fn x -> x + 1 end": "<fn/1> :: (Int) -> Int",
         "fn Some(n) -> n | None -> 0 end": "<fn/1> :: (Option<Int>) -> Int",
         "fn n :: _ when n > 0 -> n | _ -> 0 end": "<fn/1> :: (List<Int>) -> Int",
+        "case Some(1) do Some(n); None end": "Some(1) :: Option<Int>",
+        "(fn ok -> (ok or return false) end)(false)": "false :: Bool",
         'println("hi")': "hi",
         "let n = 5": "Defined: n :: Int",
         "n": "5 :: Int",

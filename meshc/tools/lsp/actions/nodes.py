@@ -18,6 +18,9 @@ def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
         if node.span.start <= span.start and span.end <= node.span.end:
             enclosing.append(node)
             stack = list(children(node))
+            if isinstance(node, tree.Arm) and node.is_bare:
+                # This body has the span of the pattern, and no source of its own.
+                stack.remove(node.body)
     return enclosing[::-1]
 
 

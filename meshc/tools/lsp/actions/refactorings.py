@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.syntax.walk import descendants
+from meshc.syntax.walk import children, descendants
 from meshc.tools.ide.symbol_info import signatures
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.lsp.actions.actor_to_service import to_service
@@ -168,6 +168,9 @@ def _concat_operands(node: tree.Expr) -> list[tree.Expr]:
 # ---------------------------------------------------------------- variables and functions
 
 
+_NEEDS_PARENTHESES = tree.Binary | tree.Pipe | tree.Unary | tree.Branching | tree.Return
+
+
 def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """Offer to inline a variable whose only use is in the next statement."""
     name = view.analysis.names.at(span.start)
@@ -188,7 +191,7 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
             if _runs_before(following, use):
                 return
             value = view.text[slice(*statement.value.span)]
-            if isinstance(statement.value, tree.Binary | tree.Pipe | tree.Unary | tree.Branching):
+            if isinstance(statement.value, _NEEDS_PARENTHESES):
                 value = f"({value})"
             value = view.analysis.names.replacement(uses[0], value)
             let_span = Span(statement.span.start, following.span.start)
@@ -199,7 +202,7 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
 def _runs_before(statement: tree.Statement, use: Span) -> bool:
     """Return whether inlining at `use` could reorder, delay or repeat side effects.
 
-    That is the case if a call precedes the use, or if the use is inside a closure or a loop.
+    That is so if a call or a `return` precedes the use, or if a closure or a loop contains it.
     """
     for node in descendants(statement):
         if (
@@ -208,7 +211,7 @@ def _runs_before(statement: tree.Statement, use: Span) -> bool:
         ):
             return True
         if (
-            isinstance(node, tree.Call | tree.Effectful)
+            isinstance(node, tree.Call | tree.Effectful | tree.Return)
             and not isinstance(node, tree.SelfPid)
             and node.span.end <= use.start
         ):
@@ -225,7 +228,7 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
         (n for n in nodes_at(view.analysis, Span(start, end)) if n.span == (start, end)), None
     )
     expressions: tuple[type, ...] = tree.Expr.__args__
-    if node is None or not isinstance(node, expressions):
+    if node is None or not isinstance(node, expressions) or _has_return(node):
         return
     around = nodes_at(view.analysis, node.span)
     block = next((n for n in around if isinstance(n, tree.Block) and n is not node), None)
@@ -259,6 +262,13 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
     call = f"{function}({', '.join(symbol.name for symbol in needed)})"
     edits = [(Span(start, end), call), (Span(item.span.end, item.span.end), definition)]
     yield CodeAction("Extract function", EXTRACT, edits)
+
+
+def _has_return(node: tree.Node) -> bool:
+    """Return whether `node` has a `return` whose effect depends on where `node` is."""
+    if isinstance(node, tree.Closure | tree.FunctionDef):
+        return False
+    return isinstance(node, tree.Return) or any(map(_has_return, children(node)))
 
 
 def _free_locals(view: View, span: Span) -> dict[Symbol, tree.Node | None]:

@@ -256,12 +256,12 @@ def _variants_left(view: View, start: int) -> Iterator[dict[str, Any]]:
     """
     analysis = view.analysis
     line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
-    if line.strip():
+    if line.rpartition(";")[2].strip():
         return
     for node in reversed(list(_around(analysis.module.tree, start))):
         if not isinstance(node, tree.Case):
             continue
-        if any(a.body.span.start <= start <= a.body.span.end for a in node.arms):
+        if any(a.body.span.start <= start <= a.body.span.end for a in node.arms if not a.is_bare):
             continue
         info = analysis.meanings.type_info(analysis.typed.types.get(node.subject))
         if isinstance(info, SumInfo):

@@ -8,11 +8,11 @@ fn main() do
     end
   end
   println(kind)
-  println(match 4 do n when n > 3 and not (n == 5) -> "guard" _ -> "none" end)
-  println(case "x" do "x" | "y" -> "letter" other -> other end)
-  let all = fn n -> case n do 1 -> "a" 2 -> "b" _ -> "z" end end
+  println(match 4 do n when n > 3 and not (n == 5) -> "guard"; _ -> "none" end)
+  println(case "x" do "x" | "y" -> "letter"; other -> other end)
+  let all = fn n -> case n do 1 -> "a"; 2 -> "b"; _ -> "z" end end
   println(all(1) <> all(2) <> all(3))
-  println(case (1, (2, Some(3))) do (a, (b, Some(c))) -> "${a + b + c}" _ -> "" end)
+  println(case (1, (2, Some(3))) do (a, (b, Some(c))) -> "${a + b + c}"; _ -> "" end)
   println(case [1, 2, 3] do
     [] -> "empty"
     [x] -> "one ${x}"

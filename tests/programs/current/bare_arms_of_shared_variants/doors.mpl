@@ -1,0 +1,4 @@
+pub type Door<T> do
+  Open(T)
+  Shut
+end
