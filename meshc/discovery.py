@@ -1,10 +1,10 @@
 """Source file discovery: finds and reads the files of a program.
 
 A project is a directory, and consists of all `*.mpl` files below it, sorted by path components.
-Hidden names, `*.test.mpl` files, `target` directories and nested projects (directories with their
-own `mesh.toml`) are excluded. The project's files are followed by those of the packages that the
-manifest lists or that are installed in `.mesh/packages`. A single `.mpl` file is also a program,
-together with the modules that it imports from the enclosing project.
+Hidden names, test files and their support files, `target` directories and nested projects
+(directories with their own `mesh.toml`) are excluded. The project's files are followed by those of
+the packages that the manifest lists or that are installed in `.mesh/packages`. A single `.mpl` file
+is also a program, together with the modules that it imports from the enclosing project.
 
 A package's module has the same name in every program, because that name is also on the wire and in
 stores. Only if another package or the project has the name too is it qualified: `pricing.Utils`.
@@ -29,6 +29,7 @@ lazy from meshc.manifest.installed import package_directories
 
 MAIN = ("main.mpl",)
 TEST_SUFFIX = ".test.mpl"
+SUPPORT_SUFFIX = ".test-support.mpl"
 
 PACKAGE_SEPARATOR = "//"
 """The separator in a path that is qualified by its package. No real path contains it."""
@@ -78,9 +79,9 @@ def module_name(relative: str) -> str:
 
     Each component is converted to PascalCase by splitting it at `_` and capitalizing the first
     character of each word. For example, `types/user_id.mpl` becomes `Types.UserId`, and
-    `pricing//utils.mpl` becomes `pricing.Utils`.
+    `pricing//utils.mpl` becomes `pricing.Utils`. A test support file has its module's name.
     """
-    package, _, path = relative.rpartition(PACKAGE_SEPARATOR)
+    package, _, path = relative.removesuffix(SUPPORT_SUFFIX).rpartition(PACKAGE_SEPARATOR)
     name = ".".join(map(pascal_case, path.removesuffix(".mpl").split("/")))
     return f"{package}.{name}" if package else name
 
@@ -159,11 +160,11 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
     not a program or a file cannot be read.
     """
     if os.path.isdir(path):
-        files = [_read_input(path, parts) for parts in _modules(path)]
+        files = [read_input(path, parts) for parts in _modules(path)]
         manifest = _manifest(path)
         for package in _packages_of(path, manifest) if packages else ():
             paths = (parts for parts in _modules(package.root) if parts != MAIN)
-            files += [_read_input(package.root, parts, package) for parts in paths]
+            files += [read_input(package.root, parts, package) for parts in paths]
         if files and files[-1].package is not None:
             files = with_unique_names(files)
         return Inputs(path, False, manifest, files)
@@ -172,6 +173,11 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
         raise ProjectError(f"{kind} '{path}' does not exist")
     if not path.endswith(".mpl"):
         raise ProjectError(f"'{path}' is not a directory or a .mpl file")
+    if path.endswith(SUPPORT_SUFFIX):
+        raise ProjectError(
+            f"'{path}' is a test support file; use `meshc test` or `meshc check --tests` on its "
+            "project"
+        )
     file = InputFile(os.path.basename(path), path, read_file(path, path))
     root = project_root(os.path.dirname(os.path.abspath(path)))
     try:
@@ -288,7 +294,7 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                         places[package] if display_root.startswith(os.pardir) else display_root
                     )
                     readable(places[package], *parts)
-                    imported = _read_input(
+                    imported = read_input(
                         "" if display_root == os.curdir else display_root, parts, package
                     )
                     files.append(imported.with_package_prefix() if len(paths) > 1 else imported)
@@ -302,7 +308,7 @@ def _public_blocks(root: str, package: Package | None) -> dict[str, tuple[str, .
             name: parts
             for parts in _modules(root)
             if not (package and parts == MAIN)
-            for name in _blocks_in(_read_input(root, parts).data, r"pub\s+")
+            for name in _blocks_in(read_input(root, parts).data, r"pub\s+")
         }
     except ProjectError:
         # The import may be that of a standard library module, which needs no other file.
@@ -418,10 +424,11 @@ def _packages(root: str, *parts: str) -> list[str]:
 def _modules(root: str) -> list[tuple[str, ...]]:
     """Return the path components of the modules of a project or package, sorted."""
     files = find_files(root, ".mpl", nested_projects=False)
-    return [parts for parts in files if not parts[-1].endswith(TEST_SUFFIX)]
+    return [parts for parts in files if not parts[-1].endswith((TEST_SUFFIX, SUPPORT_SUFFIX))]
 
 
-def _read_input(root: str, parts: tuple[str, ...], package: Package | None = None) -> InputFile:
+def read_input(root: str, parts: tuple[str, ...], package: Package | None = None) -> InputFile:
+    """Read the file with the path components `parts` below `root`. Raises ProjectError."""
     display_path = os.path.join(root, *parts)
     return InputFile("/".join(parts), display_path, read_file(display_path, display_path), package)
 

@@ -19,7 +19,7 @@ lazy from meshc.diagnostics.suggest import suggest
 lazy from meshc.manifest.toml_spans import Path, places
 
 PACKAGE = ("name", "version", "description", "authors", "license", "entrypoint")
-SECTIONS = ("package", "dependencies", "python", "tool")
+SECTIONS = ("package", "dependencies", "python", "cluster", "tool")
 SOURCES = ("version", "git", "path")
 REVISIONS = ("rev", "tag", "branch")
 """The keys that select a git commit, in order of precedence."""
@@ -62,7 +62,8 @@ class Manifest(NamedTuple):
 
     `entrypoint` is a normalized path, `requires` holds pip requirement specifiers, and `warnings`
     reports unknown keys. `python_path` holds further directories of Python modules. `django` is the
-    name of a settings module, and `setup` that of a function. Each may be "".
+    name of a settings module, and `setup` that of a function. Each may be "". `default_replicas` is
+    None unless `[cluster]` sets it.
     """
 
     text: Source
@@ -74,6 +75,7 @@ class Manifest(NamedTuple):
     python_path: tuple[str, ...]
     django: str
     setup: str
+    default_replicas: int | None
     warnings: "tuple[Diagnostic, ...]"
 
     def dependency_error(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
@@ -105,8 +107,8 @@ def is_version(text: str) -> bool:
 def read(data: bytes, display_path: str) -> Manifest:
     """Parse and validate a manifest. `display_path` is its path in messages.
 
-    Raises ManifestError for invalid TOML, a value of the wrong type, a missing name or version, an
-    invalid entrypoint or dependency, or the obsolete `[cluster]` section.
+    Raises ManifestError for invalid TOML, a value of the wrong type, a missing name or version, or
+    an invalid entrypoint or dependency.
     """
     try:
         text = Source(display_path, decode_lines(data))
@@ -158,10 +160,7 @@ class _Reader:
         self.warnings: list[Diagnostic] = []
 
     def manifest(self) -> Manifest:
-        if "cluster" in self.document:
-            message = "the [cluster] section is no longer supported; mark functions with @cluster"
-            self._report(("cluster",), message, "remove this section")
-        self._unknown((), self.document.keys() - {"cluster"}, SECTIONS)
+        self._unknown((), self.document, SECTIONS)
         package = self.document.get("package")
         if not isinstance(package, dict):
             self._report(("package",), "missing section [package]", "not a section")
@@ -181,6 +180,7 @@ class _Reader:
             self._python_path(python),
             self._django(python),
             self._setup(python),
+            self._default_replicas(),
             tuple(sorted(self.warnings, key=lambda diagnostic: diagnostic.span)),
         )
         if self.errors:
@@ -207,15 +207,15 @@ class _Reader:
                 f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(valid_keys)}"
             )
             where = f"[{'.'.join(table)}]" if table else "the manifest"
-            message = f"unknown key `{key}` in {where}"
-            span = _span_of(self.text, (*table, key), value=False) or Span(0, 1)
-            self.warnings.append(
-                Diagnostic(
-                    *("W0008", message, self.text, span, "this key is ignored"),
-                    helps=[advice],
-                    severity="warning",
-                )
-            )
+            self._ignored("W0008", (*table, key), f"unknown key `{key}` in {where}", advice)
+
+    def _ignored(self, code: str, path: Path, message: str, advice: str) -> None:
+        """Add a warning for a key that has no effect."""
+        span = _span_of(self.text, path, value=False) or Span(0, 1)
+        label = "this key is ignored"
+        self.warnings.append(
+            Diagnostic(code, message, self.text, span, label, helps=[advice], severity="warning")
+        )
 
     def _section(self, name: str) -> dict[str, Any]:
         section = self.document.get(name, {})
@@ -281,6 +281,20 @@ class _Reader:
             help_ = 'write `setup = "tasks.set_up"`'
             self._report(("python", "setup"), message, "not a function name", help_, value=True)
         return ""
+
+    def _default_replicas(self) -> int | None:
+        """Return the only setting of `[cluster]`, and add a warning (W0024) for each other key."""
+        cluster, name = self._section("cluster"), "default_replicas"
+        for key in (key for key in cluster if key != name):
+            is_typo = suggest(key, (name,)) is not None
+            advice = f"did you mean `{name}`?" if is_typo else f"remove it; only `{name}` is read"
+            self._ignored("W0024", ("cluster", key), f"`{key}` in [cluster] has no effect", advice)
+        count = cluster.get(name)
+        if count is None or (type(count) is int and 0 < count < 2**63):
+            return count
+        message = f"[cluster].{name} must be a positive integer"
+        self._report(("cluster", name), message, "invalid count", f"write `{name} = 2`", value=True)
+        return None
 
     def _entrypoint(self, package: dict[str, Any]) -> str | None:
         raw_path = package.get("entrypoint")

@@ -19,6 +19,7 @@ from meshc.discovery import (
     InputFile,
     Inputs,
     Package,
+    ProjectError,
     module_name,
     with_unique_names,
 )
@@ -81,6 +82,16 @@ def whole_file(file: InputFile) -> InputFile:
 def block_of(file: InputFile) -> ModuleBlock | None:
     """Return the block that `file` stands for, or None for the module of a file."""
     return file.block if isinstance(file, FilePart) else None
+
+
+def source_of(file: InputFile) -> Source:
+    """Return the text of a file. Raises ProjectError if it is not valid UTF-8."""
+    if isinstance(file, FilePart):
+        return file.source
+    try:
+        return decode_source(file.data, file.display_path)
+    except SourceError as error:
+        raise ProjectError(str(error)) from None
 
 
 def without_blocks(module: tree.Module) -> tree.Module:

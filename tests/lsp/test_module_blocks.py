@@ -36,6 +36,7 @@ def test_diagnostics_follow_edits_inside_a_block(shared: Editor) -> None:
 
 def test_conflict_follows_a_new_file(shared: Editor) -> None:
     shared.open(SOURCE)
+    assert shared.diagnostics() == []
     shared.open("pub fn rate() -> Int = 7\n", "tax.mpl")
     assert "E0102" in [found.code for found in shared.diagnostics()]
 

@@ -359,6 +359,9 @@ def test_editor_reports_the_same_as_check_and_build(
 
     check(discover(program.name), Reporter(json=True))
     checked = [line for line in capfd.readouterr().err.splitlines() if '"C0001"' not in line]
+    if any(analysis.module.block for analysis in workspace.analyses().values()):
+        # The command merges the diagnostics of a file's modules.
+        edited.sort(key=checked.index)
     assert edited == checked
 
     # `meshc check` uses a workspace for a single file, so compare with the compiler too.

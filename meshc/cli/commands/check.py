@@ -23,12 +23,26 @@ lazy from meshc.cli.file_watcher import WAITING, FileWatcher
 lazy from meshc.cli.preloading import COMPILER, preload, stop_collecting
 lazy from meshc.diagnostics.diagnostic import Diagnostic
 lazy from meshc.modules.omitted_subsystems import alone_if_omitted
+lazy from meshc.modules.support_files import is_support_file
 lazy from meshc.syntax.soft_keywords import is_test_file
 lazy from meshc.tools.ide.call_deadlocks import call_cycle_hints
 lazy from meshc.tools.ide.message_flow import lost_messages
 lazy from meshc.tools.ide.unused_names import unused_names
 lazy from meshc.tools.ide.workspace import Workspace
 lazy from meshc.tools.python_signatures.checking import check_signatures
+lazy from meshc.tools.testing.targets import with_tests
+
+
+def inputs_at(path: str, *, tests: bool) -> Inputs:
+    """Return the files to check. With `tests`, they include the tests at `path`.
+
+    Raises ProjectError.
+    """
+    if tests and is_support_file(path) and os.path.isfile(path):
+        path = os.path.dirname(path) or os.curdir
+    if tests and (os.path.isdir(path) or (is_test_file(path) and is_module(path))):
+        return with_tests(path)
+    return discover(path)
 
 
 def check(
@@ -72,7 +86,14 @@ def check(
     return 0
 
 
-def watch(path: str, *, no_color: bool = False, hints: bool = False, python: bool = False) -> int:
+def watch(
+    path: str,
+    *,
+    no_color: bool = False,
+    hints: bool = False,
+    python: bool = False,
+    tests: bool = False,
+) -> int:
     """Check the program at `path` now and after every file change, until interrupted.
 
     Return 1 if the path does not exist.
@@ -83,7 +104,7 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
     watcher = FileWatcher(path, reporter.status)
     while True:
         try:
-            status = check(discover(path), reporter, hints=hints, python=python)
+            status = check(inputs_at(path, tests=tests), reporter, hints=hints, python=python)
         except ProjectError as error:
             status = reporter.project_error(error)
         # A check creates reference cycles and disables the garbage collector.
@@ -133,7 +154,8 @@ def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] |
 
     Returns None for other inputs, and for a project with an error that has no source location.
     """
-    if len(inputs.files) < 2 or any(is_test_file(file.relative) for file in inputs.files):
+    paths = [file.relative for file in inputs.files]
+    if len(paths) < 2 or any(is_test_file(path) or is_support_file(path) for path in paths):
         return None
     try:
         return check_program(inputs, needs_main=needs_main)

@@ -3,9 +3,9 @@
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
-from meshc.discovery import ProjectError, discover
+from meshc.discovery import ProjectError
 from meshc.reporting.reporter import Reporter
-lazy from meshc.cli.commands.check import check, watch
+lazy from meshc.cli.commands.check import check, inputs_at, watch
 
 HELP = "report errors and warnings without building"
 DESCRIPTION = "Type-check a program and report errors and warnings without building it."
@@ -25,6 +25,9 @@ def add_options(parser: Parser) -> None:
         "them)",
     )
     parser.add_argument(
+        "--tests", action="store_true", help="also check the test files and their support files"
+    )
+    parser.add_argument(
         "--watch", action="store_true", help="check again whenever files change, until Ctrl-C"
     )
     parser.add_argument("path", metavar="PATH", help="a project directory or a .mpl file")
@@ -35,11 +38,15 @@ def execute(options: argparse.Namespace) -> int:
         if options.json:
             raise UsageError("--json cannot be used with --watch")
         return watch(
-            options.path, no_color=options.no_color, hints=options.hints, python=options.python
+            options.path,
+            no_color=options.no_color,
+            hints=options.hints,
+            python=options.python,
+            tests=options.tests,
         )
     reporter = Reporter(json=options.json, no_color=options.no_color)
     try:
-        inputs = discover(options.path)
+        inputs = inputs_at(options.path, tests=options.tests)
     except ProjectError as error:
         return reporter.project_error(error)
     return check(inputs, reporter, hints=options.hints, python=options.python)

@@ -7,7 +7,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import TreeBuilder
 from meshc.syntax.token_kinds import CODE
-from meshc.syntax.tree import Durable, FieldInit, Span, StoredName, ViewIndex
+from meshc.syntax.tree import NO_COUNT, Durable, FieldInit, Span, StoredName, ViewIndex
 
 _KINDS = ("cluster", "step", "workflow")
 """The decorators of which a function can have only one."""
@@ -26,8 +26,6 @@ _MEMBER_NAME = re.compile(r"[^\W\d]\w*")
 # The module distinguishes the name from those of the built-in types.
 _FULL_NAME = re.compile(r"\w+(\.\w+)+")
 _ENTITY_NAME = re.compile(r"\w+(\.\w+)*")
-# The count that `@cluster` has when no number is written.
-_DEFAULT_CLUSTER_COUNT = 2
 OPTION_EXAMPLES = {
     "step": "@step(retries: 3)",
     "workflow": '@workflow(cron: "0 14 * * *")',
@@ -175,7 +173,7 @@ def _argument_form(decorator: Node) -> str:
 def _cluster_count(cx: TreeBuilder, arguments: Node) -> int | None:
     """Return the `N` of `@cluster(N)`, or None after an error."""
     if not arguments.children:
-        return _DEFAULT_CLUSTER_COUNT
+        return NO_COUNT
     if cx.kinds[arguments.start + 1] != CODE["INT"]:
         cx.problem_at(arguments.start + 1, "expected an integer", help="write `@cluster(3)`")
         return None

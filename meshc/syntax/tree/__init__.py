@@ -12,6 +12,7 @@ Import the node classes from this package rather than from its submodules.
 
 from meshc.source import Span
 from meshc.syntax.tree.definitions import (
+    NO_COUNT,
     ActorDef,
     AliasDef,
     Block,
@@ -120,6 +121,7 @@ from meshc.syntax.tree.types import (
 )
 
 __all__ = [
+    "NO_COUNT",
     "ActorDef",
     "AliasDef",
     "Arm",

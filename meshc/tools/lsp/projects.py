@@ -9,6 +9,7 @@ from urllib.parse import quote, unquote, urlsplit
 
 from meshc.confinement import find_files
 from meshc.discovery import TEST_SUFFIX, InputFile, Inputs, ProjectError, discover, project_root
+from meshc.modules.support_files import support_files
 from meshc.source import Source
 from meshc.tools.ide.workspace import Analysis, Workspace
 from meshc.tools.lsp.positions import UTF_16, Positions
@@ -184,7 +185,9 @@ class Projects:
 
     def _read(self, root: str) -> Project:
         try:
-            return Project(root, Workspace(discover(root)))
+            inputs = discover(root)
+            inputs.files += support_files(root)
+            return Project(root, Workspace(inputs))
         except ProjectError as problem:
             error_message = str(problem)
         try:

@@ -89,10 +89,10 @@ def _bodies(node: tree.Node) -> Iterator[Span]:
 
 
 def _lines(code: CodeType) -> set[int]:
-    """Return the executable lines of all functions nested in `code`."""
+    """Return the executable lines of all functions nested in `code`, within its file."""
     lines = set()
     for inner in code.co_consts:
-        if isinstance(inner, CodeType):
+        if isinstance(inner, CodeType) and inner.co_filename == code.co_filename:
             lines |= {line for _, _, line in inner.co_lines() if line} - {inner.co_firstlineno}
             lines |= _first_line(inner) | _lines(inner)
     return lines

@@ -8,6 +8,7 @@ import os
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import replace
 from io import StringIO
 
 from coverage import Coverage, CoverageData
@@ -81,14 +82,18 @@ def covered_files(
     for test in tests:
         try:
             codes = compile_test(test)[0].codes
-            modules = load(program_of(project, test)).modules
+            loaded = load(program_of(project, test))
         except CompilationFailed, ProjectError:
             continue
         files: dict[str, CoveredFile] = {}
-        for module in (module for module in modules if not is_test_file(module.source.path)):
+        for module in (module for module in loaded.modules if not is_test_file(module.source.path)):
             path = os.path.realpath(module.source.path)
             code = codes[python_name(module.name)]
-            covered = covered_file(module.source, module.tree, code, hits[path])
+            # Test support code is not measured.
+            text = loaded.extended.get(module.source.path, module.source).text
+            items = tuple(item for item in module.tree.items if item.span.start < len(text))
+            own = replace(module.tree, items=items)
+            covered = replace(covered_file(module.source, own, code, hits[path]), text=text)
             files[path] = files[path].merged(covered) if path in files else covered
         return files
     return {}

@@ -6,6 +6,7 @@ from itertools import groupby
 
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import ProjectError, add_library_entry, discover
+from meshc.modules.support_files import support_files
 from meshc.tools.testing.events import Events
 from meshc.tools.testing.results import FileError, FileResult
 from meshc.tools.testing.runner import Runner
@@ -45,6 +46,7 @@ def check_declarations(run: Runner, files: list[str]) -> list[FileResult]:
 def _diagnostics(root: str, files: list[str]) -> list[Diagnostic]:
     inputs = discover(os.path.relpath(root))
     add_library_entry(inputs)
+    inputs.files += support_files(inputs.root)
     for file in files:
         # The runner reports a file that is unreadable.
         with suppress(ProjectError):

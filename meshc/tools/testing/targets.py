@@ -17,6 +17,7 @@ from meshc.discovery import (
 )
 from meshc.modules.blocks import split_files, whole_file
 from meshc.modules.project import written_entry
+from meshc.modules.support_files import ExtendedFile, support_files, with_support
 
 SNAPSHOTS = ".snap"
 
@@ -87,17 +88,32 @@ def orphaned_snapshots(path: str | None) -> list[str]:
 def project_modules(root: str) -> Inputs:
     """Return the modules of a project except its entry module, which each test file replaces.
 
-    Raises ProjectError for an unreadable file or an invalid manifest.
+    The modules include their support files. Raises ProjectError for an unreadable file, a misplaced
+    support file or an invalid manifest.
     """
     inputs = discover(root)
     entry = written_entry(inputs)
-    inputs.files = [file for file in split_files(inputs.files) if file.relative != entry]
+    files = with_support(inputs.files, support_files(root), entry)
+    inputs.files = [file for file in split_files(files) if file.relative != entry]
     return inputs
 
 
 def own_files(project: Inputs) -> list[InputFile]:
     """Return the whole files of the result of `project_modules`, without those of packages."""
-    return [*dict.fromkeys(whole_file(file) for file in project.files if file.package is None)]
+    files = dict.fromkeys(whole_file(file) for file in project.files if file.package is None)
+    return [file.original if isinstance(file, ExtendedFile) else file for file in files]
+
+
+def with_tests(path: str) -> Inputs:
+    """Return the project around `path`, with the test files at `path` and all support files.
+
+    The result suits a `Workspace`. Raises the errors of `select` and `discover`.
+    """
+    selection = select(path)
+    inputs = discover(_display_path(selection.root))
+    tests = [program_of(inputs, file).files[-1] for file in selection.files]
+    inputs.files += *support_files(inputs.root), *tests
+    return inputs
 
 
 def program_of(project: Inputs, file: str) -> Inputs:

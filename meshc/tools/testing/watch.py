@@ -9,6 +9,7 @@ from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
 from meshc.modules.project import imported_modules
+from meshc.modules.support_files import extended_path
 from meshc.source_directories import canonical
 from meshc.tools.testing.targets import program_of
 
@@ -21,6 +22,7 @@ def depending(project: Inputs, changed: set[str], store: ModuleStore) -> Callabl
     Only the modules that are not in `store` are parsed.
     """
     parsed = cached_outlines(project, store)
+    changed = changed | {extended_path(path) for path in changed}
 
     def depends(file: str) -> bool:
         if not all(path.endswith(".mpl") and os.path.exists(path) for path in changed):

@@ -11,7 +11,8 @@ from meshc.types.environment.functions import Functions
 
 
 def check_clustered(cx: Context) -> None:
-    """Report every invalid `@cluster` declaration in the module."""
+    """Report every invalid `@cluster` declaration in the module, and record the default count."""
+    cx.typed.default_replicas = cx.scope.default_replicas
     for functions in cx.world.current.functions.values():
         for overload in functions.overloads.values():
             for definition in overload.clauses:

@@ -22,7 +22,6 @@ from meshc.types.terms.term import TCon, TFun, Type
 
 CLUSTERED = "HTTP.clustered"
 _HANDLER = TFun((TCon("Request"),), TCon("Response"))
-_DEFAULT_REPLICAS = 2
 
 # The routing functions whose last argument is a handler.
 _ROUTES = frozenset(
@@ -33,7 +32,7 @@ _ROUTES = frozenset(
 def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     """Check a call to `HTTP.clustered`, and return the handler type."""
     *before, handler = node.args or (None,)
-    count = _DEFAULT_REPLICAS
+    count = cx.scope.default_replicas
     if before:
         count = before[0].value if len(before) == 1 and isinstance(before[0], tree.Int) else 0
     if node.keywords or handler is None or count < 1:

@@ -39,6 +39,7 @@ from meshc.types.resolution.derived_functions import (
 
 # The rest of a path in the syntax of Rust, as in `Color::Red`.
 _PATH = re.compile(r"::(\w+)")
+_TEST_LABEL = re.compile(r'[ (]*".*"\)? do\b')
 PATH_HELP = "a qualified name has a dot: write `{}.{}`"
 
 
@@ -88,6 +89,8 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         return [f"`{name}` is a type parameter, and cannot be used as a value"]
     if find_trait(cx, (name,)) is not None:
         return [f"`{name}` is an interface: write `{name}.` and the name of a method"]
+    if name in ("test", "describe") and _TEST_LABEL.match(cx.source.text, node.span.end):
+        return ["tests are allowed only in `*.test.mpl` files"]
     if name in cx.defining:
         return [f"a closure cannot refer to itself: define a named function, `fn {name}(…)`"]
     if name in ("Int", "Float", "String") and cx.source.text.startswith("(", node.span.end):

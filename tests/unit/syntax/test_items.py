@@ -50,10 +50,10 @@ FUNCTIONS = [
     ("fn f(x) = if x do 1 else 2 end", "fn f(x) = {if x {1} else {2}}"),
     ("fn f() do fn g(x) = x\n g(1) end", "fn f() {fn g(x) = {x}; g(1)}"),
     ("fn a() = 1 fn b() = 2", "fn a() = {1}; fn b() = {2}"),
-    ("@cluster fn f() = 1", "@cluster(2) fn f() = {1}"),
+    ("@cluster fn f() = 1", "@cluster fn f() = {1}"),
     ("@cluster(3) pub fn f() = 1", "@cluster(3) pub fn f() = {1}"),
     ("@cluster(0b11) pub fn f() = 1", "@cluster(3) pub fn f() = {1}"),
-    ("@cluster\npub fn f() = 1", "@cluster(2) pub fn f() = {1}"),
+    ("@cluster\npub fn f() = 1", "@cluster pub fn f() = {1}"),
     ("@cluster(2)\n\n# more\npub fn f() = 1", "@cluster(2) pub fn f() = {1}"),
 ]
 

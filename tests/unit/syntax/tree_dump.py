@@ -396,7 +396,7 @@ def _(n: tree.Return) -> str:
 
 @dump.register
 def _(n: tree.FunctionDef) -> str:
-    cluster = f"@cluster({n.cluster}) " if n.cluster is not None else ""
+    cluster = {None: "", -1: "@cluster "}.get(n.cluster, f"@cluster({n.cluster}) ")
     params = f"({_list(n.clause.params)})"
     guard = _optional(" when ", n.clause.guard)
     body = dump(n.clause.body)

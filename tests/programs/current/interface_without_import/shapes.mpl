@@ -1,0 +1,5 @@
+pub interface Sized do
+  fn area(self) -> Int
+end
+
+pub fn unit() -> Int = 1
