@@ -10,10 +10,10 @@ from collections.abc import Mapping
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.json.encoders import encoder_parameters
-from meshc.types.declarations.derived import column_type
+from meshc.types.declarations.derived import column_type, is_nested_option
 from meshc.types.environment.declarations import StructInfo, SumInfo, parameter_names
 from meshc.types.environment.refs import StaticRef
-from meshc.types.terms.term import TCon, TFun, TVar, Type, children, prune
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, built_in_name, children, prune
 
 _LEAVES = {
     "Int": "json_to_int",
@@ -38,10 +38,13 @@ def _runtime(module: ModuleContext, name: str) -> ast.expr:
 
 
 def _decode_composite(
-    module: ModuleContext, type_: TCon, value: ast.expr, params: _Parameters, depth: int
+    module: ModuleContext, type_: TCon | TTuple, value: ast.expr, params: _Parameters, depth: int
 ) -> ast.expr:
     """Return an expression that decodes `value` as a generic or composite type."""
     py = module.python
+    if isinstance(type_, TTuple):
+        decoders = [decoder(module, item, params, depth + 1) for item in type_.items]
+        return py.call(_runtime(module, "json_to_tuple"), [value, *decoders])
     if type_.module is not None:
         decoders = [decoder(module, arg, params, depth + 1) for arg in type_.args]
         return py.call(_function(module, type_.module, "from_json", type_.name), [value, *decoders])
@@ -56,17 +59,16 @@ def decoder(
     py = module.python
     if isinstance(type_, TVar):
         return py.name(params[type_])
-    assert isinstance(type_, TCon), type_
-    if type_.module is not None and not type_.args:
+    assert isinstance(type_, TCon | TTuple), type_
+    if isinstance(type_, TCon) and type_.module is not None and not type_.args:
         return _function(module, type_.module, "from_json", type_.name)
-    if type_.module is None and type_.name == "Decimal":
-        return module.python.name(module.runtime("meshrt.values.json.decimals", "json_to_decimal"))
-    if type_.module is None and type_.name == "DateTime":
-        return module.python.name(
-            module.runtime("meshrt.values.json.datetimes", "json_to_datetime")
-        )
-    if type_.module is None and type_.name in _LEAVES:
-        return _runtime(module, _LEAVES[type_.name])
+    name = built_in_name(type_)
+    if name == "Decimal":
+        return py.name(module.runtime("meshrt.values.json.decimals", "json_to_decimal"))
+    if name == "DateTime":
+        return py.name(module.runtime("meshrt.values.json.datetimes", "json_to_datetime"))
+    if name in _LEAVES:
+        return _runtime(module, _LEAVES[name])
     tree = "tree" if depth == 1 else f"tree_{depth}"
     body = _decode_composite(module, type_, py.name(tree), params, depth)
     return py.lambda_(py.arguments([tree]), body)
@@ -197,6 +199,12 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
 def _column(module: ModuleContext, name: str, type_: Type, variable: str) -> ast.expr:
     """Return the field `name`, whose item of `row_values` is in `variable`."""
     py = module.python
+    if is_nested_option(type_):
+        # A column has only one NULL, which is the outermost `None`.
+        inner = py.walrus(variable, _column(module, name, children(prune(type_))[0], variable))
+        none = py.name(module.runtime("meshrt.values", "NONE"))
+        some = py.call(module.runtime("meshrt.values", "Some"), [py.name(variable)])
+        return py.choose(py.compare(inner, "is", none), py.name(variable), some)
     column = column_type(type_)
     assert column is not None
     kind, optional = column

@@ -7,7 +7,7 @@ default encoder dispatches on the value's class, and is also used for values of 
 that has no encoder in scope.
 
 The generated expressions may evaluate their value more than once, so it must be a name, an
-attribute of a name, or a constant (`is_stable`).
+attribute or component of a name, or a constant.
 """
 
 import ast
@@ -56,7 +56,13 @@ def part(
     """
     py = module.python
     if isinstance(type_, TTuple):
-        return py.constant("null")
+        components = [
+            part(module, item, py.subscript(value, py.constant(at)), params, depth)
+            for at, item in enumerate(type_.items)
+        ]
+        if not components:
+            return py.constant("null")
+        return _text_of(module, _merge_constants(_array(components)))
     if not isinstance(type_, TCon):
         parameter = params.get(type_) if isinstance(type_, TVar) else None
         encoder = py.name(parameter) if parameter is not None else _runtime(module, "json_value")
@@ -223,12 +229,11 @@ def variant_encoder(module: ModuleContext, definition: Sum, info: SumInfo, name:
         return []
     py = module.python
     params = encoder_parameters(info.variables, definition.definition.type_params, "encode")
-    pieces: list[str | ast.expr] = ['{"fields":[']
-    for at, type_ in enumerate(info.variants[name].payload):
-        if at:
-            pieces.append(",")
-        pieces.append(part(module, type_, py.attribute(py.name("self"), f"_{at}"), params))
-    pieces.append(f'],"tag":{json_string(name)}}}')
+    fields = [
+        part(module, type_, py.attribute(py.name("self"), f"_{at}"), params)
+        for at, type_ in enumerate(info.variants[name].payload)
+    ]
+    pieces = ['{"fields":', *_array(fields), f',"tag":{json_string(name)}}}']
     return [_method(module, params, _text_of(module, _merge_constants(pieces)))]
 
 
@@ -244,6 +249,13 @@ def _method(module: ModuleContext, params: Parameters, result: ast.expr) -> ast.
     arguments = py.arguments(["self", *params.values()])
     arguments.defaults = [_runtime(module, "json_value") for _ in params]
     return py.function("mesh_to_json", arguments, [py.return_(result)])
+
+
+def _array(elements: list[ast.expr]) -> list[str | ast.expr]:
+    pieces: list[str | ast.expr] = ["["]
+    for at, element in enumerate(elements):
+        pieces += [",", element] if at else [element]
+    return [*pieces, "]"]
 
 
 def _object(members: list[tuple[str, ast.expr]]) -> list[str | ast.expr]:

@@ -2,7 +2,7 @@
 
 `deriving(Json)` implements `ToJson` and `FromJson`. The keys of a Map require `JsonKey`. Every type
 that is allowed in a `json { … }` literal can be encoded, and all of them except `()` can be
-decoded. Type arguments must be serializable too.
+decoded. Type arguments and the components of a tuple must be serializable too.
 """
 
 from meshc.diagnostics.suggest import derive
@@ -21,7 +21,8 @@ def json_parts(cx: Context, type_: TCon | TTuple, trait: str) -> list[tuple[Type
     Return None if the type cannot implement the trait.
     """
     if isinstance(type_, TTuple):
-        return [] if trait == "ToJson" and not type_.items else None
+        has_form = trait != "JsonKey" if type_.items else trait == "ToJson"
+        return [(item, trait) for item in type_.items] if has_form else None
     derives = cx.world.derives(type_)
     if derives is None:
         has_form = ("FromJson" if trait == "Json" else trait) in LIBRARY_TYPES[type_.name].traits
@@ -58,5 +59,5 @@ def json_help(cx: Context, type_: Type) -> list[str]:
         return [derive(text, type_.name, "Json")]
     return [
         "the JSON-serializable types are Int, Float, Decimal, Bool, String, DateTime, Json, "
-        "Option<T>, List<T>, Map<String, T> and types with `deriving(Json)`"
+        "Option<T>, List<T>, Map<String, T>, tuples and types with `deriving(Json)`"
     ]

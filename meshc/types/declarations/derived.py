@@ -6,7 +6,18 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import find_missing_trait
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, INT, TCon, TVar, Type, free_variables, prune, substitute
+from meshc.types.terms.term import (
+    ERROR,
+    INT,
+    TCon,
+    TVar,
+    Type,
+    built_in_name,
+    children,
+    free_variables,
+    prune,
+    substitute,
+)
 
 _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "DateTime"})
 
@@ -67,5 +78,10 @@ def column_type(type_: Type) -> tuple[str, bool] | None:
             return "String", False
         if pruned.built_in == "Option":
             inner = column_type(pruned.args[0])
-            return (inner[0], True) if inner is not None and not inner[1] else None
+            return (inner[0], True) if inner is not None else None
     return None
+
+
+def is_nested_option(type_: Type) -> bool:
+    """Return whether a type is an Option of an Option."""
+    return built_in_name(type_) == "Option" == built_in_name(children(prune(type_))[0])

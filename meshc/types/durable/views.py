@@ -11,7 +11,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.derived import column_type
+from meshc.types.declarations.derived import column_type, is_nested_option
 from meshc.types.declarations.view_clauses import SIGNATURE, report
 from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewInfo
 from meshc.types.terms.print import show
@@ -128,7 +128,10 @@ def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
     first_names: dict[str, str] = {}
     for name in row.fields:
         folded, problem = name.lower(), _length_problem(name)
-        if folded == "key":
+        advice = "rename the field"
+        if is_nested_option(row.fields[name]):
+            problem, advice = "`None` and `Some(None)` would both be NULL", "use a single Option"
+        elif folded == "key":
             problem = "the column `key` is reserved for the entity's key"
         elif folded.startswith("_mesh"):
             problem = "the store reserves the names that start with `_mesh`"
@@ -142,7 +145,7 @@ def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
                 f"a view cannot have the column `{name}`",
                 span,
                 f"the fields of `{row.name}` become columns",
-                "rename the field",
+                advice,
                 Label(row.spans[name], problem, row.source),
             )
 

@@ -123,6 +123,21 @@ def json_to_list(tree: Any, decode: Decoder) -> List:
     return List.adopt(items)
 
 
+def json_to_tuple(tree: object, *decoders: Decoder) -> tuple[object, ...]:
+    """Decode an array that has exactly one element for each of the `decoders`."""
+    elements = json_items(tree)
+    if len(elements) != len(decoders):
+        raise JsonMismatch(f"expected {len(decoders)} elements, found {len(elements)}")
+    items: list[object] = []
+    try:
+        for decode in decoders:
+            items.append(decode(elements[len(items)]))
+    except JsonMismatch as mismatch:
+        mismatch.path.append(f"[{len(items)}]")
+        raise
+    return tuple(items)
+
+
 def json_to_map(tree: Any, decode: Decoder) -> Map:
     pairs: list[tuple[str, Any]] = []
     for key, value in json_members(tree).items():

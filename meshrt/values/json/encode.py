@@ -66,7 +66,7 @@ def _member(member: tuple[str, str]) -> str:
     return f"{json_string(member[0])}:{member[1]}"
 
 
-def _list(items: List) -> str:
+def _list(items: List | tuple[object, ...]) -> str:
     return json_array([json_value(item) for item in items])
 
 
@@ -83,6 +83,7 @@ _ENCODERS: dict[type, Encoder] = {
     NoneVariant: lambda _: "null",
     Some: lambda option: json_value(option._0),
     List: _list,
+    tuple: _list,
     Map: _map,
 }
 

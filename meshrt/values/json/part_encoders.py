@@ -8,6 +8,7 @@ of the first type argument. Together they determine the encoder of that field.
 """
 
 from collections.abc import Callable, Sequence
+from operator import call
 from typing import Final, Protocol
 
 from meshrt.values import List, Map, Some, Struct
@@ -60,6 +61,8 @@ def _encoder(type_: Descriptor, parameters: Sequence[Encoder]) -> Encoder:
         return _LEAVES.get(type_, json_value)
     if type_[0] == "Type":
         return _declared([_encoder(argument, parameters) for argument in type_[2:]])
+    if type_[0] == "Tuple" and type_[1:]:
+        return _tuple([_encoder(item, parameters) for item in type_[1:]])
     if (container := _CONTAINERS.get(type_[0])) is None:
         return json_value
     element = _encoder(type_[-1], parameters)
@@ -78,6 +81,10 @@ class _Derived(Protocol):
 
 def _by_method(value: _Derived) -> str:
     return value.mesh_to_json()
+
+
+def _tuple(encoders: Sequence[Encoder]) -> Encoder:
+    return lambda items: json_array([*map(call, encoders, items, strict=True)])
 
 
 def _list(element: Encoder) -> Encoder:

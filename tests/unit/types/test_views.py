@@ -43,6 +43,7 @@ REJECTED = [
     (ROW + entity("fn view(n) = [R { a: n, b: None }]"), "E0086", "has type List<"),
     (ROW.replace(" deriving(Row)", "") + entity(VIEW), "E0086", "must derive `Row`"),
     (ROW.replace("String?", "List<Int>?") + entity(VIEW), "E0039", "not a column type"),
+    (ROW.replace("String?", "Option<String?>") + entity(VIEW), "E0086", "would both be NULL"),
     (ROW.replace("a :: Int", "a") + entity(VIEW), "E0039", "not a column type"),
     (with_row("R"), "E0086", "has 0 fields"),
     (with_row("R", *MANY), "E0086", "has 251 fields"),

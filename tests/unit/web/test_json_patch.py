@@ -46,6 +46,13 @@ def test_parts_are_encoded_by_their_static_type() -> None:
     assert operations(old, new) == [("replace", "/0/raw", [3, 4]), ("replace", "/0/text", "[3,4]")]
 
 
+def test_tuple_is_replaced_by_an_array_of_its_static_types(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Note, "mesh_types", (("Tuple", "Json", "String"), "Json", "String"))
+    old, new = (Note((text, text), "0", "") for text in ("[1]", "[2]"))
+    patch = json_patch(new, diff(old, new), json_value)
+    assert patch == '[{"op":"replace","path":"/parts","value":[[2],"[2]"]}]'
+
+
 def test_parts_are_encoded_by_the_encoders_of_the_type_arguments() -> None:
     encode_note, encode_list = Mock(), Mock()
     encode = with_arguments(encode_note, with_arguments(encode_list, str))

@@ -14,7 +14,7 @@ end deriving(Eq, Json)
 
 type C do
   One(Int)
-  Two(Int, (Int, Int))
+  Two(Int, (Int, Pid))
 end deriving(Json)
 
 fn main() do
