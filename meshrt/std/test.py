@@ -19,7 +19,7 @@ from meshrt.system.crash.report import (
     position_of,
 )
 from meshrt.testing.unchecked_values import unchecked_result
-from meshrt.values import Panic, equal
+from meshrt.values import Panic, display, equal
 from meshrt.values.typed import untyped
 lazy from meshrt.durable.workflows.operations import api
 lazy from meshrt.process.api import Pid, Process, current, scheduler, spawn
@@ -159,7 +159,7 @@ def check_equal(left: Any, right: Any) -> None:
     """Record a failure if the two values are not equal.
 
     The message shows both values and marks their differences, down to individual fields. The test
-    continues.
+    continues. Values of a type that has no `Eq` but can be printed are compared by their texts.
 
     Example: Test.assert_eq(List.sort([2, 1]), [1, 2])
     """
@@ -171,11 +171,31 @@ def check_equal(left: Any, right: Any) -> None:
 def check_different(left: Any, right: Any) -> None:
     """Record a failure that shows the value if the two values are equal. The test continues.
 
+    Values of a type that has no `Eq` but can be printed are compared by their texts.
+
     Example: Test.assert_ne("tea", "cake")
     """
     if equal(left, right):
         text = format_operand(untyped(left))
         record_failed(f"assert_ne failed\n  both sides equal: {text}", caller())
+
+
+@mesh("Test.assert_same_text", "(T, T) -> ()")
+def check_same_text(left: object, right: object) -> None:
+    """Implement `Test.assert_eq` for a type without `Eq`.
+
+    Example: Test.assert_same_text([1], [1])
+    """
+    check_equal(display(left), display(right))
+
+
+@mesh("Test.assert_other_text", "(T, T) -> ()")
+def check_other_text(left: object, right: object) -> None:
+    """Implement `Test.assert_ne` for a type without `Eq`.
+
+    Example: Test.assert_other_text([1], [2])
+    """
+    check_different(display(left), display(right))
 
 
 @mesh("Test.assert_raises", "(() -> T) -> ()")
@@ -258,6 +278,20 @@ def end_test(exit_value: Any) -> NoReturn:
     raise UnhandledErr("the test returned early because `?` found `None`", None, of_main=False)
 
 
+class _SetupFailed(Exception):
+    """A signal to skip the rest of a test. Its failure is already recorded."""
+
+
+@mesh("Test.set_up", "() -> ()")
+def set_up() -> None:
+    """Abort the running test if it has a failure. A call of this follows each `setup` block.
+
+    Example: Test.set_up()
+    """
+    if _running is not None and _running.failures:
+        raise _SetupFailed
+
+
 @mesh("Test.attempt", "(() -> T) -> ()")
 def attempt(function: Callable[[], Any]) -> None:
     """Call `function`, and record a panic, or the result `Err` or `false`, as a failure.
@@ -272,6 +306,8 @@ def attempt(function: Callable[[], Any]) -> None:
             if message := unchecked_result(result):
                 record_failed(message, None, code and (code.co_filename, code.co_firstlineno))
         return
+    except _SetupFailed:
+        pass
     except Exception as failure:
         _record_panic(failure)
     except SystemExit as request:

@@ -12,6 +12,7 @@ signatures                  checks a generic method call against the method that
 late_checks                 checks the uses of a method that precede its inference
 simplification              merges the bounds that a scheme inherits from its callees
 coercions                   implicit conversions, such as String to Json
+dropped_results             callbacks with a result for a parameter that returns `()`
 json_mixes                  values that mix Json and String where neither is declared
 fields, iteration, tuples   the types of fields, items and tuple components
 indexing                    the types of `collection[index]`

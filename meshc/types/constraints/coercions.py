@@ -18,6 +18,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.tree import Span
+from meshc.types.constraints.dropped_results import drop_result, may_drop_result
 from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.json_mixes import (
     has_only_valid_json,
@@ -114,6 +115,21 @@ def coerce(
     return None
 
 
+def coerce_argument(
+    cx: Context, parameter: Type, actual: Type, span: Span, node: tree.Expr | None
+) -> Failure | None:
+    """Convert an argument with `coerce`. A callback may also have its result dropped."""
+    expected = prune(parameter)
+    if node is not None and isinstance(expected, TFun):
+        function = prune(actual)
+        if isinstance(function, TFun) and may_drop_result(expected, function):
+            failure = coerce(cx, TFun(expected.params, function.result), actual, span, node)
+            if failure is None:
+                drop_result(cx, node, function)
+            return failure
+    return coerce(cx, parameter, actual, span, node)
+
+
 def expect_coercible(
     cx: Context,
     expected: Type,
@@ -173,7 +189,7 @@ def coerce_operands(
     # The receiver of a method is not among the operands.
     operands = [None] * (len(use.params) - len(operands)) + [*operands]
     for at, (parameter, argument) in enumerate(zip(function.params, use.params, strict=True)):
-        failure = coerce(cx, parameter, argument, span, operands[at])
+        failure = coerce_argument(cx, parameter, argument, span, operands[at])
         if failure is not None:
             yield at, failure
 

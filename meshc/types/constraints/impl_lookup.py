@@ -147,6 +147,23 @@ def has_other_output(cx: Context, key: str) -> bool:
     )
 
 
+def static_impls(cx: Context, traits: Sequence[TraitInfo], name: str) -> list[ImplInfo]:
+    """Return an impl for each type that has the static function `name` of one of `traits`.
+
+    The result is empty for `Default` and `From`, which library types have without an impl.
+    """
+    keys = (trait.key for trait in traits if trait.key not in ("Default", "From"))
+    impls = (impl for key in keys for impl in cx.world.traits.impls_of(key))
+    having = (impl for impl in impls if impl.method(name) and not impl.has_self(name))
+    return [*{(impl.trait.key, impl.head, impl.target_name): impl for impl in having}.values()]
+
+
+def static_call_help(cx: Context, traits: Sequence[TraitInfo], name: str) -> list[str]:
+    """Return help on calling the static function `name` through a type that implements it."""
+    calls = sorted({f"`{impl.target_name}.{name}()`" for impl in static_impls(cx, traits, name)})
+    return [f"name the type: {' or '.join(calls[:4])}"] if calls else []
+
+
 def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar, Type]:
     """Instantiate `impl` for `type_`, and return the substitution for its type variables."""
     mapping: dict[TVar, Type] = {v: cx.fresh() for v in free_variables(impl.variables)}

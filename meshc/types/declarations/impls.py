@@ -49,6 +49,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     all_subterms,
+    built_in_name,
     substitute,
     tuple_of,
 )
@@ -127,13 +128,19 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
 
 def _is_registered(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the runtime can call `impl` for every value of its target's classes."""
-    # A Python class keeps its own behaviour.
-    if impl.trait.key not in RUNTIME_TRAITS or impl.python_class:
+    # A Python class keeps its own behaviour, and all programs share the library's classes.
+    if impl.trait.key not in RUNTIME_TRAITS or impl.python_class or _replaces_library(impl):
         return False
     # The values with other type arguments keep their derived format.
     if impl.is_partial and impl.trait.key in ("Display", "Debug"):
         return False
     return len(cx.world.traits.impls(impl.trait.key, impl.head)) == 1
+
+
+def _replaces_library(impl: ImplInfo) -> bool:
+    """Return whether `impl` replaces the behaviour of a library type that allows it."""
+    library = LIBRARY_TYPES.get(built_in_name(impl.target))
+    return library is not None and impl.trait.key in library.replaceable
 
 
 def check_coherence(cx: Context) -> None:
@@ -269,7 +276,7 @@ def _check_placement(cx: Context, impl: ImplInfo) -> None:
     All code that can name these types imports that module, so all code agrees on
     the impl, and so does the runtime. This is Rust's orphan rule.
     """
-    if impl.trait.key not in BUILT_IN_TRAITS:
+    if impl.trait.key not in BUILT_IN_TRAITS or _replaces_library(impl):
         return
     types = (impl.target, *all_subterms(impl.args))
     homes = sorted({part.module for part in types if isinstance(part, TCon) and part.module})

@@ -16,7 +16,7 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.dynamic_dispatch import selected_function
 from meshc.types.constraints.fields import field_type
-from meshc.types.constraints.impl_lookup import impls_for, match_arguments
+from meshc.types.constraints.impl_lookup import impls_for, match_arguments, static_call_help
 from meshc.types.constraints.impl_selection import covers, matching_impls
 from meshc.types.constraints.iteration import ITERATION
 from meshc.types.constraints.json import JSON_TRAITS
@@ -55,6 +55,7 @@ from meshc.types.environment.refs import (
     LibraryRef,
     PartialRef,
     StaticRef,
+    TraitRef,
 )
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
@@ -389,6 +390,12 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_nest
         message = "cannot infer the type of the messages for this name or group"
         example = "let news :: Group<Int> = …"
     helps = [f"annotate the result: `{example}`"]
-    if not isinstance(ref, LibraryRef | StaticRef):
+    if isinstance(ref, TraitRef) and not is_nested:
+        trait = cx.world.traits.by_key.get(ref.trait)
+        by_type = static_call_help(cx, [trait], ref.method) if trait else []
+        if by_type and not free_variables(result):
+            message, helps = f"cannot infer which type's `{ref.method}` to call", []
+        helps = [*by_type, *helps]
+    elif not isinstance(ref, LibraryRef | StaticRef):
         helps += ["if the type comes from an argument, annotate the `let` of that argument"]
     cx.error("E0006", message, node.span, label="type annotation needed", helps=helps)

@@ -10,7 +10,8 @@ methods_by_name               `Shape.area(shape)`, `T.make()`
 trait_methods                 impl selection, shared by both kinds of method lookup
 operators                     `a + b` on user-defined types
 conversions                   `into()` and `?`, resolved by the expected type
-derived_functions             `Type.from_json(text)`
+derived_functions             `Type.from_json(text)`, `Type.eq(a, b)`
+assertions                    `assert_eq` for a type without `Eq`
 arguments                     checks of arguments against parameters
 json_arguments                String and Json arguments for parameters that declare neither
 function_mailboxes            the message types of functions, and the mailbox that code uses

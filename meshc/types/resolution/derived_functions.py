@@ -1,26 +1,49 @@
-"""Static functions that `deriving` generates.
+"""Functions that `deriving` generates.
 
-These are `Type.from_json(text)`, `Type.from_row(row)`, and schema functions such as
-`Type.__table__()`.
+The static ones are `Type.from_json(text)`, `Type.from_row(row)`, and schema functions such as
+`Type.__table__()`. A method, such as `Type.eq(a, b)`, is a generic function of the library.
 """
 
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import require
+from meshc.types.constraints.stdlib_signatures import library_function
+from meshc.types.constraints.traits import has_implementation, require
 from meshc.types.declarations.annotations import find_struct_or_sum
 from meshc.types.declarations.schema import schema_constants
-from meshc.types.environment.declarations import StaticInfo, StructInfo, SumInfo
+from meshc.types.environment.declarations import LibraryInfo, StaticInfo, StructInfo, SumInfo
 from meshc.types.environment.refs import Dictionary, StaticRef
 from meshc.types.terms.term import (
     STRING,
     Scheme,
+    TCon,
     TFun,
     Type,
     children,
     list_of,
     map_of,
+    prune,
     result_of,
 )
+
+# The trait that derives each method.
+_METHODS = {
+    "eq": "Eq",
+    "lt": "Ord",
+    "compare": "Ord",
+    "hash": "Hash",
+    "to_string": "Display",
+    "inspect": "Debug",
+    "to_json": "Json",
+}
+
+
+def derived_method(cx: Context, type_: Type, name: str) -> LibraryInfo | None:
+    """Return the function for a derivable method of a project's type, or None if it has none."""
+    con, trait = prune(type_), _METHODS.get(name)
+    if trait is None or not isinstance(con, TCon) or con.module is None:
+        return None
+    function = "Json.encode" if trait == "Json" else f"{trait}.{name}"
+    return library_function(function) if has_implementation(cx, con, trait) else None
 
 
 def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
@@ -63,9 +86,9 @@ def missing_derivation(cx: Context, type_name: str, name: str) -> str | None:
 def _deriving_traits(info: StructInfo | SumInfo) -> dict[str, str]:
     """Return the trait that generates each function which a type can derive."""
     if isinstance(info, SumInfo):
-        return {"from_json": "Json"}
+        return {"from_json": "Json", **_METHODS}
     schema = dict.fromkeys(schema_constants(info), "Schema")
-    return {"from_json": "Json", "from_row": "Row", **schema}
+    return {"from_json": "Json", "from_row": "Row", **schema, **_METHODS}
 
 
 def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> Type:

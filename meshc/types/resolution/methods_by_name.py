@@ -1,12 +1,14 @@
 """Resolution of methods used as functions: `area`, `Shape.area`, `T.make` or `Point.make`.
 
 The type of the first argument selects the impl. For a static function, the result type selects it.
+If nothing determines that type, and only one type implements the function, that type is meant.
 """
 
 from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce_operands, expect_coercible
+from meshc.types.constraints.impl_lookup import instance, static_call_help, static_impls
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
@@ -16,6 +18,7 @@ from meshc.types.constraints.traits import (
     trait_bounds,
 )
 from meshc.types.dictionaries.passing import use_generic, use_library
+from meshc.types.environment.declarations import GlobalInfo
 from meshc.types.environment.refs import DynamicMethodRef, LibraryRef
 from meshc.types.environment.traits import TraitInfo, head_of
 from meshc.types.resolution.trait_methods import (
@@ -36,9 +39,11 @@ from meshc.types.terms.term import (
     Type,
     fits_anything,
     free_variables,
+    monotype,
     prune,
     substitute,
 )
+from meshc.types.terms.unify import deeper
 
 
 def free_method(
@@ -62,8 +67,14 @@ def free_method(
     use.is_called = is_called
     if of is not None:
         cx.unify(use.subject, of, use.span)
+    elif use.static and not any(_mentions_self(trait, node.name) for trait in traits):
+        use.take_only_impl()
     use.wait()
     return use.type
+
+
+def _mentions_self(trait: TraitInfo, name: str) -> bool:
+    return trait.self_type in free_variables([trait.methods[name].type])
 
 
 def method_of_parameter(
@@ -134,6 +145,23 @@ class _Use:
         assert isinstance(type_, TFun)
         self.type = type_
 
+    def take_only_impl(self) -> bool:
+        """Make the subject the only type that has the static function, and return whether it is."""
+        cx, name = self.cx, self.node.name
+        impls = static_impls(cx, self.traits, name)
+        if len(impls) != 1:
+            return False
+        self.traits = [impls[0].trait]
+        if self.subject is self.type.result and not _mentions_self(impls[0].trait, name):
+            self.subject = cx.fresh()
+        instance(cx, impls[0], self.subject, self.span)
+        return True
+
+    def _is_left_to_callers(self, variable: TVar) -> bool:
+        """Return whether the subject is a type parameter, or part of an inferred signature."""
+        members = (each for each in self.cx.group if not isinstance(each, GlobalInfo))
+        return bool(variable.name) or any(variable in deeper(monotype(m.type), -1) for m in members)
+
     def wait(self) -> None:
         """Defer resolution until the subject is known, and block generalization until then."""
         cx, type_ = self.cx, self.type
@@ -171,6 +199,8 @@ class _Use:
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
         self._keep_bound(variable)
+        if self.static and not self._is_left_to_callers(variable) and self.take_only_impl():
+            return
         several = self._several()
         if several is not None:
             self.cx.refs[self.node] = several
@@ -242,6 +272,7 @@ class _Use:
             self.span,
             label=f"`{self.node.name}` is a method of {' and '.join(names)}",
             helps=import_help(self.cx, subject_type, self.node.name)
+            or (static_call_help(self.cx, self.traits, self.node.name) if names[1:] else [])
             or [f"add `impl {names[0]} for {(head_of(subject_type) or ('', ''))[1]}`"],
         )
         self._fit(ERROR)
@@ -259,6 +290,9 @@ class _Use:
             f"no method `{self.node.name}` on a value of unknown type",
             self.span,
             label=label,
-            helps=[f"annotate the {advice}"],
+            helps=[
+                *static_call_help(self.cx, self.traits, self.node.name),
+                f"annotate the {advice}",
+            ],
         )
         self._fit(ERROR)

@@ -31,6 +31,7 @@ from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.conversions import call_conversion, converts
+from meshc.types.resolution.derived_functions import derived_method
 from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.trait_methods import (
     bounded_method,
@@ -86,6 +87,7 @@ def call_on(
         function = library_function(f"Tuple.{name}")
     else:
         function = _library_method(cx, receiver_type, name, len(arguments) + 1)
+        function = function or derived_method(cx, receiver_type, name)
     if function is not None:
         return call_library(cx, env, callee, receiver_type, function, arguments)
     infer_all(cx, env, arguments)

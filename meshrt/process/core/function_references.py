@@ -19,6 +19,7 @@ from meshrt.process.core.entry_points import adapted_function, call_plain
 from meshrt.process.core.named_dictionaries import keys_of, local_arguments, with_names
 from meshrt.process.core.spawning import FUNCTIONS, ActorStarter
 from meshrt.process.core.suspending import Suspending
+from meshrt.values.dropped_results import DIGEST, without_result
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 Identity = tuple[str, int, str, str]
@@ -30,7 +31,7 @@ DIGEST_PREFIX: Final = "#"
 UNIDENTIFIED: Final = "a function that is not written in Mesh"
 """The description of a function value without a reference."""
 
-FACTORIES: Final[dict[str, Callable[..., Any]]] = {}
+FACTORIES: Final[dict[str, Callable[..., Any]]] = {DIGEST: without_result}
 """The factory for each digest.
 
 The factory of a group of local functions returns a tuple. A digest ends with a dot and the index

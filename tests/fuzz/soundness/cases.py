@@ -33,6 +33,8 @@ _LARGE_COUNT = re.compile(r"\b[1-9]_?0[0_]{3,8}\b")
 _SCENES = {
     "functions": (2, MailboxGenerator.functions_scene),
     "parameters": (1, MailboxGenerator.parameters_scene),
+    "dropped result": (1, MailboxGenerator.dropped_result_scene),
+    "bool order": (1, MailboxGenerator.bool_order_scene),
     "json": (2, MailboxGenerator.json_scene),
     "deriving": (3, MailboxGenerator.deriving_scene),
     "generics": (4, MailboxGenerator.generics_scene),

@@ -182,7 +182,7 @@ class ValueGenerator(ProgramGenerator):
     def _condition(self, scope: Scope, depth: int) -> str:
         """Return a comparison of Ints with a constant, or a combination of conditions."""
         if depth > 0 and self.chance(0.7):
-            operator = self.rng.choice(["and", "and", "or", "==", "!="])
+            operator = self.rng.choice(["and", "and", "or", "==", "!=", "<", ">="])
             left, right = (self._condition(scope, depth - 1) for _ in range(2))
             text = f"({left} {operator} {right})"
             return f"(not {text})" if self.chance(0.1) else text
@@ -278,6 +278,32 @@ class ValueGenerator(ProgramGenerator):
         self.lines.append(f"let {name} = fn do\nfn {first} -> head | _ -> {value} end\nend")
         loop = f"for (_, cond) as trap in [(0, {name}()([{value}]))] do\ncond\nend"
         self.lines.append(self.show([Variable(self.let(type_, f"List.head({loop})"), type_)]))
+
+    def dropped_result_scene(self) -> None:
+        """Pass a callback with a result for a parameter that returns `()`, and compare that."""
+        (param,), result = self.variables([self.simple_type()]), self.simple_type()
+        argument = self.let(param.type)
+        body = self.expression(result, self.bind(Scope(loops=1, returns=result), [param]), 1)
+        callback, name = f"fn({self.annotated([param])}) do\n{body}\nend", self.fresh("f")
+        if self.chance(0.5):
+            callback = self.fresh("f")
+            self.declare(callback, [param], result, body)
+        head = f"fn {name}(action :: Fun({param.type}) -> (), value :: {param.type})"
+        self.declarations.append(f'{head} = "${{[action(value)]}}"')
+        text = self.let(STRING, self.spell_call(name, [callback, argument]))
+        self.lines.append(self.verify("dropped result", f'{text} == "[()]"'))
+
+    def bool_order_scene(self) -> None:
+        """Order conditions, and compare the result with that for the numbers 0 and 1."""
+        a, b = (self.let(BOOL, self._condition(self.scope, 2)) for _ in range(2))
+        m, n = (self.let(INT, f"if {flag} do\n1\nelse\n0\nend") for flag in (a, b))
+        operator = self.rng.choice(["<", "<=", ">", ">="])
+        for law in (
+            f"({a} {operator} {b}) == ({m} {operator} {n})",
+            f"compare({a}, {b}) == compare({m}, {n})",
+            f"List.sort([{a}, {b}]) == [{a} and {b}, {a} or {b}]",
+        ):
+            self.lines.append(self.verify("order of Bool", law))
 
     def json_scene(self) -> None:
         """Pass text and documents through a function into a document, and read them back."""

@@ -116,7 +116,6 @@ def test_check_that_had_no_effect_fails_its_test(tmp_path: Path) -> None:
         'assert(false)\ntest("x") do\nend\n',
         'test("x") do\n  1 == 2\n  ()\nend\n',
         'test("x") do\n  for n in [1] do\n    n > 1\n  end\nend\n',
-        'setup do\nend\nsetup do\nend\ntest("x") do\nend\n',
         'describe("x") do\n  teardown do\n  end\n  teardown do\n  end\nend\ntest("y") do\nend\n',
         'test("x") do\n  let id = 1\n  assert_receive id\nend\n',
     ],

@@ -58,14 +58,16 @@ end
     )
     assert found == []
     assert runs(module) == [
-        ("a > 1", ["up_a", "test attempt", "(", "body", ")", "down_a"]),
+        ("a > 1", ["up_a", "test set up", "test attempt", "(", "body", ")", "down_a"]),
         (
             "a > b > 2",
             [
                 "up_a",
+                "test set up",
                 "test attempt",
                 "(",
                 "up_b",
+                "test set up",
                 "test attempt",
                 "(",
                 "body",
@@ -78,9 +80,9 @@ end
     ]
 
 
-def test_last_of_several_setups_is_used() -> None:
+def test_several_setups_are_checked_in_order() -> None:
     module, _ = rewritten("setup do one() end\nsetup do two() end\ntest(()) do body() end\n")
-    assert runs(module) == [("unnamed", ["two", "body"])]
+    assert runs(module) == [("unnamed", ["one", "test set up", "two", "test set up", "body"])]
 
 
 def test_each_test_gets_its_own_copy_of_the_setup() -> None:

@@ -10,8 +10,15 @@ from meshrt.cluster.terms.codec import FUNCTION, PlainCodec, TermCodec, UnknownT
 from meshrt.cluster.terms.functions import with_functions
 from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.terms.stored import decode_term, encode_state
-from meshrt.process.core.function_references import FACTORIES, find_entry, identified
+from meshrt.process.core.function_references import (
+    FACTORIES,
+    find_entry,
+    find_value,
+    identified,
+    reference_of,
+)
 from meshrt.process.core.spawning import FUNCTIONS
+from meshrt.values.dropped_results import without_result
 
 ADDER = ("closure at Main:1", 1, "#adder.0", "")
 
@@ -33,6 +40,15 @@ def program(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(FACTORIES, ADDER[2], adder)
     monkeypatch.setitem(FUNCTIONS, ("specimen", 1), (worker, "(Int)", "String"))
     monkeypatch.setitem(FUNCTIONS, ("specimen", 2), (worker, "(Int, Int)", ""))
+
+
+def test_callback_without_its_result_is_recreated_from_its_reference() -> None:
+    calls: list[int] = []
+    reference = reference_of(without_result(lambda n: calls.append(n) or n, 1))
+    assert reference is not None
+    callback = find_value(*reference)
+    assert callable(callback)
+    assert (callback(7), calls) == (None, [7])
 
 
 def test_signature_mismatch_error_shows_both_signatures() -> None:

@@ -10,4 +10,4 @@ impl Source for List do
   type Item = T
 end
 
-fn main() = println("${[1].is_ordered()} ${[true].is_ordered()}")
+fn main() = println("${[1].is_ordered()} ${[:a].is_ordered()}")
