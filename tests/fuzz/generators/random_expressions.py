@@ -25,7 +25,7 @@ class Expressions(Patterns):
             *(["operator"] * 3),
             *("division", "negate", "if", "case", "tuple_case", "option_case", "list_case"),
             *("call", "pipe", "closure", "length", "reduce", "closures", "nested"),
-            "list_parameter",
+            *("list_parameter", "return", "bare_arms"),
             *self.more_kinds,
         ]
         kind = self.random.choice(choices)
@@ -42,6 +42,27 @@ class Expressions(Patterns):
         tag = self.tag
         value = self.expression(names, "Int", depth)
         return Expr(f"say({tag}, {value.text})", lambda scope: self.say(tag, value.run(scope)))
+
+    def _int_return(self, names: Names, depth: int) -> Expr:
+        """Generate a `return` as an operand. Only the operands to its left may be evaluated."""
+        if names.result is None:
+            return self._int_say(names, depth)
+        value = self.expression(names, names.result, depth)
+
+        def run(scope: Scope) -> Any:
+            raise EarlyReturn(value.run(scope))
+
+        return Expr(f"(return {value.text})", run)
+
+    def _int_bare_arms(self, names: Names, depth: int) -> Expr:
+        subject, other = self.expression(names, "Int", depth), self.expression(names, "Int", depth)
+
+        def run(scope: Scope) -> Any:
+            value = subject.run(scope)
+            return value if value == -1 or value > 2 else other.run(scope)
+
+        arms = f"-1; large when large > 2; _ -> {other.text}"
+        return Expr(f"(case {subject.text} do {arms} end)", run)
 
     def _int_operator(self, names: Names, depth: int) -> Expr:
         left, right = self.expression(names, "Int", depth), self.expression(names, "Int", depth)

@@ -60,9 +60,9 @@ def test_every_code_of_the_compiler_has_a_page() -> None:
 
 
 def test_catalogue_lists_all_codes_in_order() -> None:
-    numbers = (*range(1, 62), *range(63, 67), 68, *range(70, 78), 82, 83, 84, *range(86, 99))
-    errors = [f"E{number:04}" for number in numbers]
-    warnings = [f"W{number:04}" for number in (*range(1, 20), 27)]
+    numbers = (*range(1, 62), *range(63, 67), 68, *range(70, 78), 82, 83, 84, *range(86, 101))
+    errors = [f"E{number:04}" for number in (*numbers, 101, 102, 103, 106)]
+    warnings = [f"W{number:04}" for number in (*range(1, 22), 22, 23, 24, 27)]
     hints = [f"H{number:04}" for number in range(1, 4)]
     others = ["P0001", "P0002", "C0001", "CFG0001", "CFG0002"]
     assert list(catalogue.codes()) == [*errors, *warnings, *others, *hints]
@@ -92,7 +92,7 @@ def test_error_reference_is_up_to_date() -> None:
     [
         *(("E0012", "E0012"), ("e0012", "E0012"), ("E12", "E0012"), ("12", "E0012")),
         *(("[W0001]", "W0001"), ("w2", "W0002"), ("p1", "P0001"), ("cfg1", "CFG0001")),
-        *(("E0099", None), ("E", None), ("", None), ("E00012345", None), ("Ä1", None)),
+        *(("E0999", None), ("E", None), ("", None), ("E00012345", None), ("Ä1", None)),
     ],
 )
 def test_lookup_accepts_abbreviated_and_lowercase_codes(written: str, code: str | None) -> None:
@@ -132,9 +132,9 @@ def test_explain_without_arguments_lists_all_codes() -> None:
 
 @pytest.mark.slow
 def test_explain_rejects_an_unknown_code() -> None:
-    done = meshc_explain("E0099")
+    done = meshc_explain("E0999")
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == (
-        "error: unknown code 'E0099'; did you mean `E0009`? `meshc explain` lists all codes\n"
+        "error: unknown code 'E0999'; did you mean `E0099`? `meshc explain` lists all codes\n"
     )
     assert "did you mean" not in meshc_explain("help").stderr

@@ -7,7 +7,7 @@ end
 fn h(x) do
   let a =
   let b = 1 +
-  return a
+  let c = a
 end
 
 fn main() do
