@@ -140,21 +140,23 @@ def _needs_types(value: Any) -> bool:
     return False
 
 
-def inspect(value: Any) -> str:
+def inspect(value: Any, *, quotes: bool = True) -> str:
     """Return the Debug representation, which quotes Strings and names a struct's fields.
 
-    An atom is quoted only if it is the whole value.
+    An atom is quoted only if it is the whole value. Without `quotes`, the parts of a composite
+    value are not quoted.
     """
     cls = value.__class__
     if cls is str or cls is Atom:
         return _quoted(display(value))
     layout = getattr(cls, "mesh_debug_layout", None)
     if layout is None:
-        return write([value], is_debug=True, quotes=True)
+        return write([value], is_debug=True, quotes=quotes)
     if cls.mesh_inspect is not None:
         text: str = cls.mesh_inspect(value)
         return text
-    return write(_with_quotes(value.mesh_lay_out(layout)), is_debug=True, quotes=True)
+    tokens = value.mesh_lay_out(layout)
+    return write(_with_quotes(tokens) if quotes else tokens, is_debug=True, quotes=quotes)
 
 
 def _quoted(text: str) -> str:

@@ -111,7 +111,7 @@ fn main() do
   let output = spawn(printer)
   Frontier.start(Env.args().head(), output)
   spawn_link(Workers)
-  # While `main` waits, the link exits the program with status 1 if the supervisor gives up.
+  # While `main` waits, the link exits the program with status 101 if the supervisor gives up.
   Process.monitor(output)
   receive do
     (:down, _, _, reason) -> panic(reason)

@@ -425,7 +425,7 @@ def test_mesh_program_that_may_be_a_client_runs_no_key(
     tmp_path: Path, rest: str, environment: dict[str, str]
 ) -> None:
     status, _, errors = mesh_program(tmp_path, f'Room.put("early", 1)\n{rest}', **environment)
-    assert status == 1 and "Call `Node.start_client_from_env()` or" in errors
+    assert status == 101 and "Call `Node.start_client_from_env()` or" in errors
 
 
 @pytest.mark.slow

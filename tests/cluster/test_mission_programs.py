@@ -116,7 +116,7 @@ def test_spawning_with_links(cluster: Cluster) -> None:
 @pytest.mark.slow
 def test_spawning_with_links_fails_without_the_partner(programs: Programs) -> None:
     status, _, errors = programs.start("spawn_link").end()
-    assert status == 1
+    assert status == 101
     assert "main received the exit signal noconnection" in errors
 
 

@@ -38,7 +38,7 @@ def test_failed_calls_name_the_original_crash(program: Callable[..., Program]) -
     name = program("shop", SOURCE).first_line()
     client = program("client", SOURCE, OTHER=name, MESH_CRASH="stack")
     status, _, errors = client.end()
-    assert status == 1
+    assert status == 101
     assert client.output == [
         "Err(panic: service call failed: division by zero)",
         "Err(Crashed(division by zero))",
@@ -78,7 +78,7 @@ def test_failed_entity_call_names_the_original_crash(
     name = program("bank", ENTITIES, NAME="bank@127.0.0.1:0", **settings).first_line()
     client = program("client", ENTITIES, NAME="client@127.0.0.1:0", MESH_CRASH="stack", **settings)
     status, output, errors = client.end()
-    assert (status, output) == (1, [name]), errors
+    assert (status, output) == (101, [name]), errors
     assert "entity call failed: Account.split panicked: division by zero\n" in errors
     (cause,) = (each for each in errors.splitlines() if each.startswith("  caused by: crash at "))
     assert cause.endswith(f"bank.mpl:1 on {name}")

@@ -49,7 +49,7 @@ def test_cookie_is_absent_from_crash_reports_and_process_info(
     )
     status, _, errors = a.end()
     output = "\n".join(a.output)
-    assert status == 1
+    assert status == 101
     assert "start: 0" in output
     assert "this node is already started" in output
     for line in ("the end", "after the start", "already started", "cannot connect to nobody"):

@@ -170,7 +170,7 @@ def test_endless_computation_is_preempted() -> None:
 
 
 def test_endless_recursion_is_a_panic() -> None:
-    assert "stack overflow" in meshc("run", PROGRAMS / "endless.mpl", status=1)[1]
+    assert "stack overflow" in meshc("run", PROGRAMS / "endless.mpl", status=101)[1]
 
 
 def test_closed_pipe_stops_a_program_quietly() -> None:

@@ -219,7 +219,7 @@ end
 
 fn obey_input(peers :: List<String>, box :: Pid) do
   case IO.read_line() do
-    Ok("") -> ()
+    Err("end of input") -> ()
     Ok(line) -> obey_next(line, peers, box)
     Err(text) -> println(text)
   end

@@ -248,7 +248,7 @@ end
 """
     # Only a serialization would find the exact size.
     done = run(tmp_path, "sharded", HISTORY.replace('"${n}"', '"${n}".repeat(30)') + main)
-    assert done.returncode == 1
+    assert done.returncode == 101
     assert (
         "the value of Room.copies would take more than the limit of 4194304 bytes. "
         "Let the watch return a part of the state"

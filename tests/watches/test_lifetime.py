@@ -119,5 +119,5 @@ def test_subscription_with_an_invalid_key_panics(tmp_path: Path, attribute: str)
 def test_body_that_exceeds_the_limit_of_a_turn_crashes_its_subscriber(tmp_path: Path) -> None:
     main = 'Watch.subscribe(Counter.endless("a"), Changed)\nshow()'
     done = run(tmp_path, "entity", main, MESH_TURN_TIMEOUT_MS="200")
-    assert done.returncode == 1
+    assert done.returncode == 101
     assert "the subscribers of Counter.endless crash: the turn did not finish" in done.stderr

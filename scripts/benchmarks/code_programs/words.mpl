@@ -2,7 +2,7 @@
 fn count(words :: List<String>, counts :: Map<String, Int>) -> Map<String, Int> do
   case words do
     [] -> counts
-    word :: rest -> count(rest, Map.put(counts, word, Map.get(counts, word) + 1))
+    word :: rest -> count(rest, Map.put(counts, word, Map.get_or(counts, word, 0) + 1))
   end
 end
 

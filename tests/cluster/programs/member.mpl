@@ -131,7 +131,6 @@ end
 
 fn obey_input() do
   case IO.read_line() do
-    Ok("") -> println("main: end of input")
     Ok(line) -> obey_next(line)
     Err(text) -> println("main: ${text}")
   end

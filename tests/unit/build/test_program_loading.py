@@ -74,7 +74,7 @@ def test_panic_is_reported_on_one_line(
     body: str, text: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     install({"mesh.main": module(f"\ndef __mesh_main__():\n    {body}")})
-    assert start("mesh.main", uses_processes=False) == 1
+    assert start("mesh.main", uses_processes=False) == 101
     line = 4 if "\n" in body else 3
     assert without_heads(capsys.readouterr().err) == f"Mesh panic at shop/main.mpl:{line}: {text}\n"
 
@@ -88,7 +88,7 @@ def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
         "raise SystemExit(start('mesh.main', uses_processes=False))"
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
-    assert done.returncode == 1
+    assert done.returncode == 101
     assert without_heads(done.stderr).startswith(
         "Mesh panic at shop/main.mpl:4: internal error: ValueError: "
     )

@@ -579,7 +579,7 @@ def test_a_file_without_tests_runs_its_main(project: Path) -> None:
 def test_file_that_exits_before_running_all_tests_fails(project: Path) -> None:
     text = 'fn zero() = 0\ntest("a") do\nend\ntest("${1 / zero()}") do\nend\n'
     out = output_of(project, text)
-    assert "ENDED EARLY: x.test.mpl\n  status 1 before all tests had been run\n" in out
+    assert "ENDED EARLY: x.test.mpl\n  status 101 before all tests had been run\n" in out
     assert "1 failed, 0 passed in 0.00s (1 test)\nstatus 1\nMesh panic at x.test.mpl:4:" in out
 
 

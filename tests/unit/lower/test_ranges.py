@@ -145,7 +145,7 @@ pub fn run(n :: Int) -> List<Int> = (0..n).map(fn i -> i * 1000 % 7 end) ++ (0..
 fn count(words :: List<String>, counts :: Map<String, Int>) -> Map<String, Int> do
   case words do
     [] -> counts
-    word :: rest -> count(rest, Map.put(counts, word, Map.get(counts, word) + 1))
+    word :: rest -> count(rest, Map.put(counts, word, Map.get_or(counts, word, 0) + 1))
   end
 end
 pub fn run() -> Int = Map.get(count(["a", "b", "a"], Map.new()), "a")""",

@@ -203,12 +203,12 @@ def main(me):
     yield from receive(me)
     raise Panic("boom")
 """)
-        assert (ran.status, ran.log) == (1, ["stopped"])
+        assert (ran.status, ran.log) == (101, ["stopped"])
         assert ran.error == "Mesh panic at program.mpl:13: boom\n"
 
     @pytest.mark.parametrize(
         ("reason", "status", "text"),
-        [("tired", 1, "tired"), ("kill", 1, "killed"), ("shutdown", 0, "")],
+        [("tired", 101, "tired"), ("kill", 101, "killed"), ("shutdown", 0, "")],
     )
     def test_exit_signal_to_main_sets_the_exit_status(
         self, program: Program, reason: str, status: int, text: str
@@ -236,7 +236,7 @@ def main(me):
     me.link(spawn(crash))
     yield from receive(me)
 """)
-        assert ran.status == 1
+        assert ran.status == 101
         assert ran.error == (
             "Mesh panic at program.mpl:3: boom\n"
             "Mesh program ended: main received the exit signal boom from the linked process <0.2>\n"
@@ -378,7 +378,7 @@ def main(me):
     Timer_.send_after(me, 600_000, "never")
     raise Panic("boom")
 """)
-            assert (ran.status, ran.log) == (1, [(1, 2, 0)])
+            assert (ran.status, ran.log) == (101, [(1, 2, 0)])
 
     def test_system_exit_sets_the_exit_status(self, program: Program) -> None:
         ran = program("def main(me):\n    raise SystemExit(7)")

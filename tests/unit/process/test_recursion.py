@@ -152,7 +152,7 @@ def main(me):
 """
     )
     status, out, err = finish(ran)
-    assert (status, out) == (1, "stack overflow\n" * 2 + "True 50000\n"), err
+    assert (status, out) == (101, "stack overflow\n" * 2 + "True 50000\n"), err
     lines = err.splitlines()
     assert len(lines) == 3
     for line in lines:
@@ -387,7 +387,7 @@ def main(me):
         **with_stack(megabytes),
     )
     status, out, err = finish(ran)
-    assert (status, out) == (1, "100\n")
+    assert (status, out) == (101, "100\n")
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 
@@ -411,7 +411,7 @@ def in_thread():
         "in_thread()",
     )
     status, out, err = finish(ran)
-    assert (status, out) == (1, "1000\n")
+    assert (status, out) == (101, "1000\n")
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 

@@ -49,7 +49,7 @@ def main(me):
     assert (ran.status, ran.log, ran.error) == (143, order, "")
 
 
-@pytest.mark.parametrize(("failure", "status"), [("SystemExit(3)", 3), ("Panic('boom')", 1)])
+@pytest.mark.parametrize(("failure", "status"), [("SystemExit(3)", 3), ("Panic('boom')", 101)])
 def test_exit_or_crash_of_main_stops_linked_trees_in_order(
     program: Program, failure: str, status: int
 ) -> None:

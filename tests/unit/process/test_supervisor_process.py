@@ -66,7 +66,7 @@ def main(me):
     assert ran.log == [True]
 
 
-@pytest.mark.parametrize(("last_line", "status"), [("pass", 1), ("me.unlink(pid)", 0)])
+@pytest.mark.parametrize(("last_line", "status"), [("pass", 101), ("me.unlink(pid)", 0)])
 def test_linked_supervisor_that_gives_up_after_main_stops_the_program(
     tree: Program, last_line: str, status: int
 ) -> None:

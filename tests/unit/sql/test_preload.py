@@ -129,7 +129,7 @@ def test_column_of_the_expected_type_is_returned(name: str, shape: tuple[str, ..
         ("one", ("String",), "Map.get: one is not a String"),
         ("many", ("List", "String"), "Map.get: many is not a List<String>"),
         ("many", ("Map", "String"), "Map.get: many is not a Map<String, String>"),
-        ("pets", ("String",), "Map.get: key not found: pets"),
+        ("pets", ("String",), "Map.get: key not found: pets (`get_or` takes a default)"),
     ],
 )
 def test_missing_or_mistyped_column_panics(name: str, shape: tuple[str, ...], message: str) -> None:

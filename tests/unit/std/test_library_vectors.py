@@ -23,7 +23,7 @@ Math.round(-0.5)                                        | -1
 Math.floor(-1.5)                                        | -2
 Math.max(2.5, 1.5)                                      | 2.5
 Float.to_int(-7.9)                                      | -7
-Int.to_float(3)                                         | 3
+Int.to_float(3)                                         | 3.0
 [1, 2] ++ [3]                                           | [1, 2, 3]
 List.take([7, 8, 9], -1)                                | []
 List.drop([7, 8, 9], 2)                                 | [9]
@@ -63,7 +63,7 @@ Hex.encode("é")                                         | c3a9
 true.hash()                                             | -5808592057526012372
 Pair { a: 1, b: 2 }.hash()                              | 2814214074664713915
 String.to_int(" +12\n")                                 | Some(12)
-String.to_float("-.5e1")                                | Some(-5)
+String.to_float("-.5e1")                                | Some(-5.0)
 Regex.captures(r4, "b")                                 | Some([b, , b])
 Base64.decode("aGk")                                    | Ok(hi)
 Base64.decode_url("aGk=")                               | Err(invalid base64)

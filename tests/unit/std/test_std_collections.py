@@ -127,7 +127,10 @@ def test_map_vectors() -> None:
 
 
 def test_map_get_panic_includes_the_missing_key() -> None:
-    assert panic_of(maps.get, maps.new(), (1, "k")) == "Map.get: key not found: (1, k)"
+    assert (
+        panic_of(maps.get, maps.new(), (1, "k"))
+        == "Map.get: key not found: (1, k) (`get_or` takes a default)"
+    )
 
 
 def test_map_accepts_composite_keys() -> None:
@@ -185,7 +188,7 @@ def test_prelude() -> None:
 
 
 def test_traits() -> None:
-    assert traits.to_string(5.0) == "5"
+    assert traits.to_string(5.0) == "5.0"
     assert traits.inspect("hi") == '"hi"'
     assert traits.hash_of(42) == -55488592825689361
     assert traits.eq((1, "a"), (1, "a"))

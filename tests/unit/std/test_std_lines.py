@@ -163,7 +163,7 @@ def test_stdin_functions_share_one_read_position(processes: str, tmp_path: Path)
         "<c>\n",
         "Some() Ok(d\r\n",
     ]
-    assert done.stdout.decode().split("\n")[3] == "e) None Ok()"
+    assert done.stdout.decode().split("\n")[3] == "e) None Err(end of input)"
 
 
 def test_unreadable_stdin_reports_the_os_error(tmp_path: Path) -> None:

@@ -34,6 +34,7 @@ from meshrt.values import (
     order,
     update,
 )
+from meshrt.values.to_string import stored_text
 
 
 class Rgb(Struct):
@@ -160,7 +161,7 @@ def test_variants_match_by_position() -> None:
     ("value", "text"),
     [
         (Rgb(0, 128, 128), "Rgb { red: 0, green: 128, blue: 128 }"),
-        (Rgb("hi", List.of("a"), 1.0), "Rgb { red: hi, green: [a], blue: 1 }"),
+        (Rgb("hi", List.of("a"), 1.0), "Rgb { red: hi, green: [a], blue: 1.0 }"),
         (Cell("z"), "Cell(z)"),
         (Cell(Rgb(1, 2, 3)), "Cell(Rgb { red: 1, green: 2, blue: 3 })"),
         (Empty(), "Empty {}"),
@@ -183,7 +184,7 @@ def test_variants_match_by_position() -> None:
         (List.of("a", "b"), "[a, b]"),
         (List.of(1, 2), "[1, 2]"),
         (List.of(True), "[true]"),
-        (List.of(1.0, 2.5), "[1, 2.5]"),
+        (List.of(1.0, 2.5), "[1.0, 2.5]"),
         (List.of(List.of(1), List.of(2, 3)), "[[1], [2, 3]]"),
         (Map(), "%{}"),
         (Map.from_pairs([("k", List.of(1)), ("j", List.of())]), "%{k => [1], j => []}"),
@@ -202,20 +203,24 @@ def test_display(value: Any, text: str) -> None:
     ("value", "text"),
     [
         ("hi", '"hi"'),
-        ('a"b', '"a"b"'),
+        ('a"b', '"a\\"b"'),
         (5, "5"),
-        (5.0, "5"),
-        (Rgb("hi", 1, 2), "Rgb { red: hi, green: 1, blue: 2 }"),
-        (Cell("z"), "Cell { item: z }"),
-        (Cell(Cell("z")), "Cell { item: Cell(z) }"),
+        (5.0, "5.0"),
+        (Rgb("hi", 1, 2), 'Rgb { red: "hi", green: 1, blue: 2 }'),
+        (Cell("z"), 'Cell { item: "z" }'),
+        (Cell(Cell("z")), 'Cell { item: Cell("z") }'),
         (chain(2), "Node(1, Node(0, End))"),
         (Eof(), "Eof"),
-        (Some("x"), "Some(x)"),
-        (List.of("a"), "[a]"),
+        (Some("x"), 'Some("x")'),
+        (List.of("a"), '["a"]'),
     ],
 )
 def test_inspect(value: Any, text: str) -> None:
     assert inspect(value) == text
+
+
+def test_text_for_python_code_does_not_quote_fields() -> None:
+    assert str(Cell(Some("z"))) == "Cell { item: Some(z) }"
 
 
 @pytest.mark.parametrize(
@@ -238,8 +243,8 @@ def test_inspect(value: Any, text: str) -> None:
         (math.nan, "NaN"),
     ],
 )
-def test_float_display_never_uses_an_exponent(number: float, text: str) -> None:
-    assert display(number) == text
+def test_stored_text_of_a_float_never_uses_an_exponent(number: float, text: str) -> None:
+    assert stored_text(number) == text
 
 
 def test_foreign_class_can_define_its_display() -> None:
@@ -386,7 +391,7 @@ def test_user_defined_traits_apply_inside_collections() -> None:
     implement("DataTest.Money", "Hash", {"hash": lambda money: money.cents})
     implement("DataTest.Money", "Ord", {"lt": lambda a, b: a.cents > b.cents})
     assert display(List.of(Money(5, ""))) == "[5c]"
-    assert inspect(Money(5, "x")) == "Money { cents: 5, note: x }"
+    assert inspect(Money(5, "x")) == 'Money { cents: 5, note: "x" }'
     assert Some(Money(5, "x")) == Some(Money(5, "y"))
     assert Money(5, "x") != Money(6, "x")
     assert Set.from_iterable([Money(5, "x"), Money(5, "y")]).to_python() == [Money(5, "z")]

@@ -124,7 +124,7 @@ end
 
 actor obey_input() do
   case IO.read_line() do
-    Ok("") -> ()
+    Err("end of input") -> ()
     Ok(line) ->
       obey(line)
       obey_input()

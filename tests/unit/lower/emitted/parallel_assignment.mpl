@@ -34,7 +34,7 @@ end
 
 fn count(m :: Map<String, Int>, words :: List<String>) -> Map<String, Int> do
   case words do
-    word :: rest -> count(Map.put(m, word, Map.get(m, word) + 1), rest)
+    word :: rest -> count(Map.put(m, word, Map.get_or(m, word, 0) + 1), rest)
     _ -> m
   end
 end
