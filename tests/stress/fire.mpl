@@ -204,7 +204,7 @@ actor foreman(seed :: Int, boss :: Pid) do
   let results = Job.map(Range.to_list(0..40), fn n ->
     let mine = List.append(shared, n)
     let table = Map.put(%{0 => 0}, n, work(n))
-    List.length(mine) * 1000000 + Map.get(table, n)
+    List.length(mine) * 1000000 + Map.get_or(table, n, 0)
   end)
   let right = for n in 0..40 do
     21000000 + n * (n - 1)

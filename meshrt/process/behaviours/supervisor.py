@@ -47,7 +47,7 @@ from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import call
 from meshrt.process.core.system_messages import DOWN, SystemMessage
 from meshrt.system import log
-from meshrt.system.crash.report import report
+from meshrt.system.crash.report import CRASHED, report
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The time that a remote child has in addition to its shutdown timeout, in milliseconds.
@@ -484,7 +484,7 @@ def _escalate(me: Process, state: SupervisorState, reason: Reason) -> None:
         logger="mesh.supervisor",
     )
     if state.has_outlived_main or any(map(_is_exit_of_main, me.mailbox or ())):
-        scheduler.hooks.end(1)
+        scheduler.hooks.end(CRASHED)
     raise ExitSignal(reason)
 
 

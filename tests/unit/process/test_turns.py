@@ -234,7 +234,7 @@ def main(me):
     raise Panic("the end")
 """
         )
-        assert ran.status == 1
+        assert ran.status == 101
         assert "the end" in ran.error
 
     def test_empty_turn_does_not_arm_the_preemption_timer(self, program: Program) -> None:

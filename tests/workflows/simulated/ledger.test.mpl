@@ -18,7 +18,7 @@ end
 
   cast Post(transfer :: String) do |books|
     Books {
-      balance: books.balance + books.holds.get(transfer),
+      balance: books.balance + books.holds.get_or(transfer, 0),
       holds: books.holds.delete(transfer)
     }
   end

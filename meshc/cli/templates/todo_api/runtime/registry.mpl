@@ -25,7 +25,7 @@ supervisor Top(db :: PoolHandle, limit :: Int, window_ms :: Int) do
   end
 end
 
-## Starts the services. If their supervisor gives up, the link exits the program with status 1.
+## Starts the services. If their supervisor gives up, the link exits the program with status 101.
 pub fn start_runtime(db :: PoolHandle, limit :: Int, window_ms :: Int) -> Pid do
   spawn_link(Top, db, limit, window_ms)
 end
