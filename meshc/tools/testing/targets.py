@@ -15,7 +15,7 @@ from meshc.discovery import (
     project_root,
     read_file,
 )
-from meshc.modules.blocks import split_files, whole_file
+from meshc.modules.blocks import block_of, split_files, whole_file
 from meshc.modules.project import written_entry
 from meshc.modules.support_files import ExtendedFile, support_files, with_support
 
@@ -99,8 +99,8 @@ def project_modules(root: str) -> Inputs:
 
 
 def own_files(project: Inputs) -> list[InputFile]:
-    """Return the whole files of the result of `project_modules`, without those of packages."""
-    files = dict.fromkeys(whole_file(file) for file in project.files if file.package is None)
+    """Return the project's own files among the result of `project_modules`, as they are on disk."""
+    files = (whole_file(f) for f in project.files if f.package is None and not block_of(f))
     return [file.original if isinstance(file, ExtendedFile) else file for file in files]
 
 

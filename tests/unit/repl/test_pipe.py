@@ -530,3 +530,25 @@ def test_stored_generic_function_calls_a_later_impl_that_suspends(tmp_path: Path
 def test_stored_generic_function_does_not_guess_an_encoding(tmp_path: Path) -> None:
     done = repl("let text = fn x -> Json.encode(x) end\ntext(json { a: 1 })\n", tmp_path)
     assert "cannot encode a Json as JSON" in done.stderr
+
+
+@pytest.mark.slow
+def test_module_blocks_can_be_imported_and_redefined(tmp_path: Path) -> None:
+    inputs = [
+        "module Tax do\n  pub fn rate() = 19\nend",
+        "module Shop.Cart do\n  import Tax\n  pub fn total(n :: Int) = n + Tax.rate()\nend",
+        "module Tax do\n  pub fn rate() = 7\nend",
+        "from Tax import rate",
+        "(rate(), Tax.rate(), Cart.total(1))",
+    ]
+    done = repl("\n".join(inputs) + "\n", tmp_path)
+    assert (done.stdout.splitlines()[-1], done.stderr) == ("(7, 7, 20) :: (Int, Int, Int)", "")
+
+
+@pytest.mark.slow
+def test_public_module_blocks_of_the_project_are_available(tmp_path: Path) -> None:
+    rate = "pub module Tax do\n  import Base\n  pub fn rate() = Base.rate()\nend\n"
+    base = "module Base do\n  pub fn rate() = 19\nend\n"
+    write_files(tmp_path, {"main.mpl": f"{rate}{base}fn main() = ()\n"})
+    done = repl("Tax.rate()\nimport Base\n", tmp_path)
+    assert done.stdout == "19 :: Int\n" and "E0103" in done.stderr
