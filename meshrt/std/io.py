@@ -21,7 +21,7 @@ def read_line() -> Variant:
     Returns `Err("end of input")` after the last line, where `IO.next_line` returns `None`. Returns
     another `Err` if reading fails or the line is not UTF-8.
 
-    Example: let name = IO.read_line()?
+    Example: let name = IO.read_line().unwrap_or("nobody")
     """
     try:
         line = STANDARD_INPUT.next()
