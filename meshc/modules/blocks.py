@@ -80,7 +80,7 @@ def whole_file(file: InputFile) -> InputFile:
 
 
 def block_of(file: InputFile) -> ModuleBlock | None:
-    """Return the block that `file` stands for, or None for the module of a file."""
+    """Return the block that `file` represents, or None for the module of a file."""
     return file.block if isinstance(file, FilePart) else None
 
 

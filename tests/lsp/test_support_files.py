@@ -1,6 +1,6 @@
 """The language server checks a test support file together with its module."""
 
-from tests.lsp.editor import Editor
+from tests.lsp.editor import Editor, applied
 
 SUPPORT = "tax.test-support.mpl"
 MODULE = "fn rate() -> Int = 19\n\npub fn gross(net :: Int) -> Int = net + rate()\n"
@@ -39,3 +39,16 @@ def test_only_tests_see_the_support_functions(shared: Editor) -> None:
         "Definition", "text_document_definition", cursor, name="a.test.mpl"
     )
     assert found.uri == shared.uri(SUPPORT)
+
+
+def test_hover_and_rename_reach_the_private_functions_of_the_module(shared: Editor) -> None:
+    shared.open('fn main() = println("")\n')
+    shared.open(MODULE, "tax.mpl")
+    cursor = shared.open(PEEK.replace("rate", "ra¦te"), SUPPORT)
+    shown = shared.request_at("Hover", "text_document_hover", cursor, name=SUPPORT)
+    assert "rate() -> Int" in shown.contents.value
+    found = shared.request_at(
+        "Rename", "text_document_rename", cursor, name=SUPPORT, new_name="vat"
+    )
+    for name, text in ("tax.mpl", MODULE), (SUPPORT, PEEK):
+        assert applied(text, found.changes[shared.uri(name)]) == text.replace("rate", "vat")

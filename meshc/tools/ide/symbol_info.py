@@ -242,6 +242,7 @@ def _library(name: str) -> Description | None:
 
 
 def _module_of(analysis: Analysis, module: str) -> TypedModule | None:
+    analysis = analysis.extended or analysis
     return analysis.typed if module == analysis.scope.name else analysis.modules.get(module)
 
 
