@@ -74,3 +74,9 @@ def test_a_global_name_allows_two_leaders() -> None:
 def test_an_application_with_supervisors_jobs_pools_and_clustered_work_runs_unchanged() -> None:
     (outcome,) = outcomes("network/application.test.mpl", "-j", "1").values()
     assert not outcome.failure
+
+
+def test_callback_without_its_result_runs_on_another_node() -> None:
+    (outcome,) = outcomes("network/dropped_results.test.mpl", "-j", "1", "--sim-seed", "0").values()
+    assert not outcome.failure
+    assert "all calls have returned" in outcome.output

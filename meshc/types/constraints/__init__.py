@@ -13,6 +13,7 @@ late_checks                 checks the uses of a method that precede its inferen
 simplification              merges the bounds that a scheme inherits from its callees
 coercions                   implicit conversions, such as String to Json
 dropped_results             callbacks with a result for a parameter that returns `()`
+send_status                 the status of a `send`, where its value is used
 json_mixes                  values that mix Json and String where neither is declared
 fields, iteration, tuples   the types of fields, items and tuple components
 indexing                    the types of `collection[index]`

@@ -31,7 +31,7 @@ DIGEST_PREFIX: Final = "#"
 UNIDENTIFIED: Final = "a function that is not written in Mesh"
 """The description of a function value without a reference."""
 
-FACTORIES: Final[dict[str, Callable[..., Any]]] = {DIGEST: without_result}
+FACTORIES: Final[dict[str, Callable[..., Any]]] = {}
 """The factory for each digest.
 
 The factory of a group of local functions returns a tuple. A digest ends with a dot and the index
@@ -42,6 +42,9 @@ of its function.
 def register_factories(table: Mapping[str, Callable[..., Any]]) -> None:
     """Add the factories of a module to `FACTORIES`."""
     FACTORIES.update(table)
+
+
+register_factories({DIGEST: without_result})
 
 
 def identified[F: Callable[..., Any]](

@@ -183,5 +183,5 @@ def test_actor_can_declare_type_parameters(check: Check) -> None:
     assert_accepted(
         check(actor.replace("BODY", "x") + 'fn f() = (spawn(keep, 1), spawn(keep, ""))')
     )
-    assert_rejected(check(actor.replace("BODY", "x") + "fn f() = spawn(keep, true)"), "Ord")
+    assert_rejected(check(actor.replace("BODY", "x") + "fn f() = spawn(keep, :yes)"), "Ord")
     assert_rejected(check(actor.replace("BODY", "1")), "expected T, found Int")

@@ -11,7 +11,7 @@ from meshc.types.constraints.stdlib_signatures import (
     parse_signature,
     trait_method,
 )
-from meshc.types.constraints.traits import BUILT_IN, KEY, TraitBound
+from meshc.types.constraints.traits import BUILT_IN, KEY, TEXT, TraitBound
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import CONCRETE, ERROR_TEXT, Scheme, TCon, children
 from meshrt.library.types import LIBRARY_TYPES
@@ -57,7 +57,7 @@ def test_stdlib_signatures_use_only_known_types_and_traits() -> None:
         if isinstance(info.type, Scheme):
             bounds = [bound for _, bound in info.type.bounds]
             traits = {bound.trait for bound in bounds if isinstance(bound, TraitBound)}
-            assert traits <= BUILT_IN | {CONCRETE, ERROR_TEXT, KEY}, name
+            assert traits <= BUILT_IN | {CONCRETE, ERROR_TEXT, KEY, TEXT}, name
 
 
 def test_lookup_by_alias_module_trait_and_arity() -> None:

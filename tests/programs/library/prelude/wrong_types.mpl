@@ -1,7 +1,7 @@
 fn main() do
   println(42)
   println("a", "b")
-  println("${compare(true, false)}")
+  println("${compare(:yes, :no)}")
   println("${map(%{1 => 2}, fn k -> k end)}")
   let x = default()
   println("${x == x}")

@@ -12,7 +12,7 @@ fn sized(x) = x.length()
 fn main() do
   let o = Opaque { x: 1 }
   smaller(o, o)
-  smaller(true, false)
+  smaller(:yes, :no)
   plus("a", "b")
   plus(1, 2.0)
   joined(1, 2)

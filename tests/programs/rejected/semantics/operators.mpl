@@ -12,12 +12,12 @@ fn main() do
   let d = true + false
   let e = P { x: 1 } == P { x: 1 }
   let f1 = P { x: 1 } < P { x: 2 }
-  let h = true < false
+  let h = :yes < :no
   let i = (fn x -> x end) == (fn x -> x end)
   let j = 1 <> 2
   let k = "a" <> 1
   let l = f("s")
-  let m = g(true, false)
+  let m = g(:yes, :no)
   let n = (1, 2) + (3, 4)
   let o = Some(1) * Some(2)
   let p = :a - :b

@@ -16,11 +16,11 @@ end deriving()
 
 fn main() do
   largest([1, 2])
-  largest([true])
+  largest([:yes])
   let f = largest
   f([fn x -> x end])
-  [true] |> largest
-  List.map([[true]], largest)
+  [:yes] |> largest
+  List.map([[:yes]], largest)
   both(1, 2)
   both(Opaque { x: 1 }, 2)
   both(1, Opaque { x: 1 })

@@ -42,6 +42,5 @@ fn main() do
   p.inspect()
   let v = p.give()
   let w :: Float = p.give()
-  let m = make()
   let e = 5.into()
 end

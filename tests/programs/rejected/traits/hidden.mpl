@@ -30,3 +30,7 @@ fn main() do
   make()
   println("${make().plus(2)}")
 end
+impl Monoid for Float do
+  fn zero() = 0.0
+  fn plus(self, other) = self + other
+end
