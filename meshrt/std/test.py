@@ -159,7 +159,7 @@ def check_equal(left: Any, right: Any) -> None:
     """Record a failure if the two values are not equal.
 
     The message shows both values and marks their differences, down to individual fields. The test
-    continues. Values of a type that has no `Eq` but can be printed are compared by their texts.
+    continues. Values of a type that has no `Eq` but can be printed are compared as strings.
 
     Example: Test.assert_eq(List.sort([2, 1]), [1, 2])
     """
@@ -171,7 +171,7 @@ def check_equal(left: Any, right: Any) -> None:
 def check_different(left: Any, right: Any) -> None:
     """Record a failure that shows the value if the two values are equal. The test continues.
 
-    Values of a type that has no `Eq` but can be printed are compared by their texts.
+    Values of a type that has no `Eq` but can be printed are compared as strings.
 
     Example: Test.assert_ne("tea", "cake")
     """

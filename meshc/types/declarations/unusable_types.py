@@ -62,9 +62,8 @@ def _check_containment(cx: Context, structs: list[StructInfo]) -> None:
     contents = _Contents(cx)
 
     def contained(type_: Type) -> set[int]:
-        return {
-            numbers[p] for p in contents.of(type_) if isinstance(p, StructInfo) and p in numbers
-        }
+        parts = (part for part in contents.of(type_) if isinstance(part, StructInfo))
+        return {numbers[part] for part in parts if part in numbers}
 
     graph = [sorted({n for type_ in s.fields.values() for n in contained(type_)}) for s in structs]
     for group in strongly_connected_components(graph):
@@ -90,16 +89,17 @@ class _Contents:
         self._fields: dict[StructInfo, set[StructInfo | TVar]] = {}
 
     def of(self, type_: Type) -> Iterator[StructInfo | TVar]:
-        """Yield those that are written in `type_`. A struct's fields are not entered."""
+        """Yield the structs and variables that are written in `type_`, and always present."""
         part = prune(type_)
         if isinstance(part, TVar):
             yield part
         elif isinstance(part, TTuple):
             for item in part.items:
                 yield from self.of(item)
-        elif isinstance(part, TCon) and isinstance(
-            info := self._cx.world.type_of(part), StructInfo
-        ):
+        elif isinstance(part, TCon):
+            info = self._cx.world.type_of(part)
+            if not isinstance(info, StructInfo):
+                return
             yield info
             for variable, argument in zip(info.variables, part.args, strict=False):
                 if variable in self._of_fields(info):

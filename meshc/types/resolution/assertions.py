@@ -1,4 +1,4 @@
-"""`assert_eq` and `assert_ne`, which compare the texts of a type that has no `Eq`.
+"""`assert_eq` and `assert_ne`, which compare values without `Eq` as strings.
 
 A call first checks its arguments without a bound. Their type then selects the function.
 """
@@ -13,7 +13,7 @@ from meshc.types.environment.refs import LibraryRef
 from meshc.types.terms.term import UNIT, TFun, Type
 
 BY_TEXT = {"Test.assert_eq": "Test.assert_same_text", "Test.assert_ne": "Test.assert_other_text"}
-"""The assertions that compare values, each with the function that compares their texts."""
+"""The assertions that compare values, each with the function that compares strings."""
 
 
 def open_assertion(cx: Context, callee: tree.Name | tree.Field) -> Type:
