@@ -42,7 +42,7 @@ end
 
 fn shown(value) = "${Some(value)}"
 
-fn find(map, key) = Map.get(map, key)
+fn total(numbers) = List.sum(numbers)
 
 fn wrapped(node, value) = Node.spawn(node, teller, [value])
 
@@ -63,7 +63,7 @@ fn main() do
       wrapped(node, time)
       Node.spawn(node, teller, 1)
       println("${Node.call(node, decoded, [time], "[\\"2024-01-02T00:00:00Z\\"]")}")
-      println("${Node.call(node, find, %{"a" => true}, "b")}")
+      println("${Node.call(node, total, [0.5].take(0))}")
       println(Node.call(node, shown, [Label { value: time }]).unwrap())
       let log = Global.whereis("log")
       println("${Log.tell(log, [time])} ${Log.tell(log, 1, timeout: 60000)}")
@@ -84,7 +84,7 @@ def test_remote_code_gets_dictionaries_by_name(program: Callable[..., Program]) 
     caller = Program(server.path, server.first_line())
     for line in (
         "Ok(true)",
-        "Ok(false)",
+        "Ok(0.0)",
         "Some([time])",
         'time[["2024-01-02T00:00:00.000Z"]] int[1]',
     ):

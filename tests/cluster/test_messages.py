@@ -19,7 +19,7 @@ EXPECTED = [
     "int 9223372036854775807 true",
     "int -9223372036854775808 true",
     "float 0.1 true",
-    "float 1 true",
+    "float 1.0 true",
     "text grüße, 世界 🙂 true",
     "text  true",
     "bool false true",

@@ -89,7 +89,7 @@ def test_twin_writes_the_same_bytes_and_continues_the_store(tmp_path: Path) -> N
     with closing(sqlite3.connect(store)) as database, database:
         database.execute("UPDATE _mesh_store_messages SET due = 0 WHERE type = 'Main.Order'")
     resumed = run(store, "run", "after", resume="yes")
-    item = "Item { high: 1, low: 2, comment: none }"
+    item = 'Item { high: 1, low: 2, comment: "none" }'
     assert resumed.stdout.splitlines() == [
         f"Closed({item})",
         f"Basket {{ sheet: Sheet {{ rows: [{item}] }}, phases: [Nothing, Open({item}), "
