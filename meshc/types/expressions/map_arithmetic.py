@@ -13,7 +13,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import library_name
 from meshc.types.terms.term import FLOAT, INT, TVar, Type, built_in_name, prune
 
-# The source text of a map and of a key that it has. "" stands for any map or any key.
+# The source text of a map and of a key that it has. "" represents any map or any key.
 type _Fact = tuple[str, str]
 
 _LITERALS = (tree.String, tree.Int, tree.Atom, tree.Bool)
