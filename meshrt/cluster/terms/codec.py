@@ -87,9 +87,11 @@ from meshrt.values.structs import (  # noqa: F401 - registers the types for deco
     bytes_error,
     continuity,
     form_part,
+    http_client_metrics,
     http_response,
     typed_names,
     workflows,
+    ws_message,
 )
 from meshrt.values.unknown_fields import EXTENDED_CLASSES, ExtendedConstructor
 from meshrt.values.wide_integers import WIDE_INTEGERS, WideInteger

@@ -1,7 +1,5 @@
 """`BytesError`: the opaque error of the `Bytes` functions for integers and repetition."""
 
-from _operator import attrgetter
-
 from meshrt.values.adt import Struct
 
 
@@ -13,7 +11,12 @@ class BytesError(Struct):
     mesh_type = mesh_name = "BytesError"
     mesh_derives = frozenset({"Eq", "Hash", "Display", "Debug"})
     mesh_types = ("String",)
-    mesh_display = mesh_inspect = attrgetter("message")
 
     def __init__(self, message: str) -> None:
         self.message = message
+
+    def mesh_display(self) -> str:
+        """Return the message."""
+        return self.message
+
+    mesh_inspect = mesh_display

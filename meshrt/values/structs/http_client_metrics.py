@@ -1,6 +1,7 @@
 """`HttpClientMetrics`: the result of `Http.metrics`."""
 
 from meshrt.values.adt import Struct
+from meshrt.values.slots import alias_of
 
 
 class HttpClientMetrics(Struct):
@@ -19,4 +20,4 @@ class HttpClientMetrics(Struct):
 
     def __init__(self, *counts: int) -> None:
         for name, count in zip(self.__slots__, counts, strict=True):
-            setattr(self, name, count)
+            setattr(self, alias_of(name), count)

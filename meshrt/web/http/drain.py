@@ -76,7 +76,9 @@ class Drain:
         scheduler.hooks.in_turn(self._close_all)
 
     def _close_all(self) -> None:
-        for connection in [*self._listener.handshakes, *self._server.connections]:
+        for handshake in list(self._listener.handshakes):
+            handshake.close()
+        for connection in list(self._server.connections):
             connection.close()
 
     def close_expired(self, now: float) -> None:
