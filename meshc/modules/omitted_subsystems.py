@@ -6,12 +6,14 @@ may use the same names.
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.modules.exports import exports_of
 from meshc.modules.scope import ModuleScope
 from meshc.source import Span
+from meshc.syntax import tree
 
 CODE = "E0106"
 
@@ -81,15 +83,19 @@ _SUBSYSTEMS = (
 _SYMPTOMS = frozenset({"E0004", "E0028", "E0031", "E0045", "P0001"})
 
 
-def omitted_subsystem(scope: ModuleScope, diagnostics: Iterable[Diagnostic]) -> Diagnostic | None:
-    """Return the error that replaces the `diagnostics` of a module, or None if they should stay."""
+def omitted_subsystem(
+    scope: ModuleScope, diagnostics: Iterable[Diagnostic], modules: Sequence[tree.Module]
+) -> Diagnostic | None:
+    """Return the error that replaces the `diagnostics` of a module, or None if they should stay.
+
+    `modules` must include those that the module imports.
+    """
     text = scope.source.text
     symptoms = (d.span.start for d in diagnostics if d.severity == "error" and d.code in _SYMPTOMS)
     for start in sorted(symptoms):
         for subsystem in _SUBSYSTEMS:
             found = re.compile(rf"(?:{subsystem.pattern})\b").match(text, start)
-            # The project may have its own definition, which only lacks an import.
-            if found and found[0] not in scope.offers and found[0] not in scope.paths:
+            if found and not _is_of_the_project(found[0], scope, modules):
                 return Diagnostic(
                     CODE,
                     f"this implementation of Mesh leaves out {subsystem.name}",
@@ -99,6 +105,12 @@ def omitted_subsystem(scope: ModuleScope, diagnostics: Iterable[Diagnostic]) -> 
                     helps=[subsystem.replacement],
                 )
     return None
+
+
+def _is_of_the_project(name: str, scope: ModuleScope, modules: Sequence[tree.Module]) -> bool:
+    """Return whether the project defines `name`, so that only an import or a `pub` is missing."""
+    is_private = any(name in exports_of(module).private for module in modules)
+    return is_private or name in scope.offers or name in scope.paths
 
 
 def alone_if_omitted(diagnostics: list[Diagnostic]) -> list[Diagnostic]:
