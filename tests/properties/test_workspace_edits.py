@@ -108,7 +108,7 @@ def test_an_edit_that_changes_the_bounds_of_an_impl_rechecks_its_uses() -> None:
 struct Box<T> do value :: T end deriving()
 fn matches(a, b) = true
 impl Eq for Box do fn eq(self, other) = matches(self.value, other.value) end
-fn compare_boxes(box :: Box<Bool>) = box == box
+fn compare_boxes(box :: Box<Set<Int>>) = box == box
 fn main() = ()
 """
     workspace = Workspace(

@@ -233,11 +233,14 @@ SELF_CONTAINED = """
 base64 bytes changeset csv decimal expr float health hex html indexing int iter json list
 list_groups list_search map math option orm pg_expressions query queue range regex request response
 result service set signal sql string string_lazy_split supervisor test test_runner traits tuple url
+bytes_base58 bytes_encodings bytes_integers channel checked duration gzip json_accessors
+wide_integers
 """
 SIMULATED = """
 blocking_calls continuity crypto datetime debug entity env file global_names group http_server io
 job lease log metric migration name node path pool prelude process random repo sim sim_run singleton
 sqlite stream tcp test_properties timer trace watch workflow ws ws_client
+db_values file_ranges monotonic ws_polled_client
 """
 NOT_SIMULATED = "command http_client http_shortcuts pg pg_schema test_snapshots"
 

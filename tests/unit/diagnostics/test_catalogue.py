@@ -62,7 +62,7 @@ def test_every_code_of_the_compiler_has_a_page() -> None:
 def test_catalogue_lists_all_codes_in_order() -> None:
     numbers = (*range(1, 62), *range(63, 67), 68, *range(70, 78), 82, 83, 84, *range(86, 101))
     errors = [f"E{number:04}" for number in (*numbers, 101, 102, 103, 106)]
-    warnings = [f"W{number:04}" for number in (*range(1, 22), 22, 23, 24, 27)]
+    warnings = [f"W{number:04}" for number in range(1, 28)]
     hints = [f"H{number:04}" for number in range(1, 4)]
     others = ["P0001", "P0002", "C0001", "CFG0001", "CFG0002"]
     assert list(catalogue.codes()) == [*errors, *warnings, *others, *hints]

@@ -244,7 +244,7 @@ LOCAL_MODULES = frozenset(
         *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
         *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
         *("Health", "Metric", "Signal", "Sim", "Singleton", "Stream", "Timer", "Trace"),
-        *("Monotonic", "Tcp", "Watch", "Workflow", "Ws", "WsClient"),
+        *("Channel", "Monotonic", "Tcp", "Watch", "Workflow", "Ws", "WsClient"),
     }
 )
 

@@ -27,6 +27,7 @@ from meshrt.values.json.decimals import json_to_decimal
 from meshrt.values.json.decode import (
     decode_json,
 )
+from meshrt.values.to_string import positional_text
 
 digits = st.text("0123456789", min_size=1, max_size=40)
 texts = st.builds(lambda sign, a, b: f"{sign}{a}.{b}", st.sampled_from(["", "-"]), digits, digits)
@@ -122,7 +123,7 @@ def test_format() -> None:
 
 @given(st.floats(-1e15, 1e15), st.integers(0, 10))
 def test_format_agrees_with_float_format(number: float, places: int) -> None:
-    exact = dec(floats.to_string(number))
+    exact = dec(positional_text(number))
     assert decimals.format_number(exact, places) == floats.format_number(number, places)
     assert decimals.to_float(exact) == number
 

@@ -138,7 +138,7 @@ def test_to_float_reads_nan() -> None:
 @given(st.floats(allow_nan=False))
 def test_floats_round_trip_through_strings(number: float) -> None:
     text = floats.to_string(number)
-    assert "e" not in text
+    assert "." in text or math.isinf(number)
     assert string.to_float(text) == Some(number)
 
 
@@ -149,7 +149,7 @@ def test_ints_round_trip_through_strings(number: int) -> None:
 
 def test_from() -> None:
     assert string.from_value(2.50) == "2.5"
-    assert string.from_value(7.0) == "7"
+    assert string.from_value(7.0) == "7.0"
     assert string.from_value(True) == "true"
     assert floats.from_int(3) == 3.0
     assert isinstance(ints.to_float(INT_MAX), float)

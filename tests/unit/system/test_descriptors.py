@@ -81,7 +81,7 @@ def test_time_zone_is_not_reported_as_unknown() -> None:
 def test_codec_that_cannot_be_imported_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     response = Mock(headers={"content-type": "text/plain; charset=koi8-r"})
     monkeypatch.setattr(streams, "_open", AsyncMock(return_value=Ok(response)))
-    monkeypatch.setattr(streams, "BodyReader", lambda _: Mock(read=AsyncMock(return_value=b"a")))
+    monkeypatch.setattr(streams, "BodyReader", lambda *_: Mock(read=AsyncMock(return_value=b"a")))
     stream = streams.Stream(ME, is_binary=False)
 
     async def read() -> None:

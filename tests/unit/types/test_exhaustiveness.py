@@ -61,9 +61,6 @@ def run(check: Callable[[str], Any], subject: str, arms: str) -> tuple[list[str]
         ),
         ("v :: List<Int>", "[]; h :: t"),
         ("v :: List<Int>", "[]; [a]; a :: b :: t"),
-        ("v :: List<Int>", "h :: t"),
-        ("v :: List<Int>", "1 :: t; h :: t"),
-        ("v :: Option<List<Int>>", "Some(h :: t); None"),
         ("v :: ()", "nil"),
         ("v :: Point", "Point { on: true }; Point { on: false, x: n }"),
         ("v :: Tree<Int>", "Leaf; Node(Leaf, _, _); Node(Node(_, _, _), _, _)"),
@@ -74,6 +71,19 @@ def run(check: Callable[[str], Any], subject: str, arms: str) -> tuple[list[str]
 )
 def test_exhaustive_match_is_accepted(check: Callable[[str], Any], subject: str, arms: str) -> None:
     assert run(check, subject, arms) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("subject", "arms"),
+    [
+        ("v :: List<Int>", "h :: t -> 0"),
+        ("v :: List<Int>", "1 :: t -> 0; h :: t -> 0"),
+        ("v :: Option<List<Int>>", "Some(h :: t) -> 0; None -> 0"),
+    ],
+)
+def test_missing_empty_list_is_only_a_warning(check, subject, arms):
+    checked = check(f"fn f({subject}) = case v do {arms} end\n")
+    assert [diagnostic.code for diagnostic in checked.diagnostics] == ["W0021"]
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ HOLDERS: dict[str, tuple[Callable[[Any], Any], str]] = {
     "struct": (Box, "Box { content: ? }"),
 }
 # The values of these types do not store values of their type arguments.
-WITHOUT_PARTS = {"Iter", "Pid", "Name", "Group", "Run", "Signal", "Stream", "Watch"}
+WITHOUT_PARTS = {"Channel", "Iter", "Pid", "Name", "Group", "Run", "Signal", "Stream", "Watch"}
 
 each_type = pytest.mark.parametrize("name", VALUES)
 

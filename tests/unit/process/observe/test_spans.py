@@ -4,7 +4,6 @@ import subprocess
 import sys
 from collections.abc import Generator
 from contextlib import suppress
-from types import SimpleNamespace
 from typing import Any
 
 import httpx2
@@ -34,6 +33,8 @@ from meshrt.sql import spans as sql_spans
 from meshrt.sql.sqlite.session import connect
 from meshrt.web.client import spans as client_spans
 from meshrt.web.client.pool import Pool
+from meshrt.web.client.progress import Progress
+from meshrt.web.client.requests import Request
 
 VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
@@ -219,13 +220,15 @@ def test_trace_follows_casts_jobs_trio_calls_and_sql_but_not_a_stop(
 def test_http_request_is_a_span_and_carries_its_context(monkeypatch: pytest.MonkeyPatch) -> None:
     headers = {}
 
-    async def send(_pool: Pool, request: Any) -> httpx2.Response:
+    async def send(_pool: Pool, _progress: Progress, request: Any) -> httpx2.Response:
         headers.update(request.headers)
         return httpx2.Response(404, request=httpx2.Request("GET", "http://host/a?b=c"))
 
     monkeypatch.setattr("meshrt.web.client.pool.INSTRUMENTS", [client_spans._Tracer()])
     monkeypatch.setattr(Pool, "_send", send)
-    trio.run(spans.await_in, new_span(), Pool(1).open, SimpleNamespace(method="GET", headers=[]))
+    request = Request("GET", "http://host/a?b=c")
+    with Progress(request) as progress:
+        trio.run(spans.await_in, new_span(), Pool(1).open, request, progress)
     [span] = FINISHED
     assert (span.name, span.error, headers) == ("GET", "status 404", {"traceparent": span.context})
 

@@ -53,7 +53,7 @@ def test_values_are_encoded_by_class(value: Any, text: str) -> None:
 
 
 def test_encoding_an_unsupported_value_panics() -> None:
-    for value in (Set.from_iterable([1]), (1, 2), object()):
+    for value in (Set.from_iterable([1]), object()):
         with pytest.raises(Panic):
             json_value(value)
 
