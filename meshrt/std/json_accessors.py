@@ -5,6 +5,7 @@ lazy from typing import Any
 from meshrt.library.functions import mesh
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.byte_order_mark import without_mark
+from meshrt.values.json.canonical import canonical, canonical_at_once
 from meshrt.values.json.decode import (
     Decoder,
     JsonMismatch,
@@ -15,16 +16,21 @@ from meshrt.values.json.decode import (
     json_to_bool,
     json_to_float,
     json_to_int,
-    json_to_json,
     json_to_string,
 )
-from meshrt.values.json.parse import parse
-from meshrt.values.json.parsed_documents import entry_of, remember
+from meshrt.values.json.encode import json_string
+from meshrt.values.json.numerals import Numeral, canonical_numeral
+from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
+from meshrt.values.json.parsed_documents import MIN_KEPT_LENGTH, entry_of, remember
+lazy from meshrt.values.json.parsed_documents import Entry
 
 __mesh_preemptible__ = True
 
 # Every number with this many digits is an Int.
 _SAFE_DIGITS = 18
+
+# The number of large parts whose texts are kept with a document.
+_MAX_PARTS = 8
 
 
 @mesh("JSON.object_get", "(Json, String) -> Result<Json, String>")
@@ -36,8 +42,9 @@ def object_get(document: str, key: str) -> Variant:
 
     Example: Json.object_get(json { age: 7 }, "name")  # => Err("missing field: name")
     """
+    entry = entry_of(document)
     try:
-        return Ok(json_field(json_members(_tree_of(document)), key, _part))
+        return Ok(json_field(json_members(entry[1]), key, lambda tree: _part(entry, key, tree)))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())
 
@@ -47,13 +54,14 @@ def object_get(document: str, key: str) -> Variant:
 def array_get(document: str, index: int) -> Variant:
     """Return the element of an array at a zero-based index.
 
-    Returns `Err` if the value is not an array, or if the index is out of bounds. Lookups in the
-    same value parse it only once.
+    Returns `Err` if the value is not an array, or if the index is out of bounds. Repeated lookups
+    in the same value share its parsed form. `Json.decode` reads a whole array faster.
 
     Example: Json.array_get(Json.parse("[4, 5]")?, 1)?  # prints as 5
     """
+    entry = entry_of(document)
     try:
-        return Ok(_part(json_element(json_items(_tree_of(document)), index)))
+        return Ok(_part(entry, index, json_element(json_items(entry[1]), index)))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())
 
@@ -66,7 +74,7 @@ def array_length(document: str) -> Variant:
     Example: Json.array_length(Json.parse("[4, 5]")?)  # => Ok(2)
     """
     try:
-        return Ok(len(json_items(_tree_of(document))))
+        return Ok(len(json_items(entry_of(document)[1])))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())
 
@@ -78,6 +86,8 @@ def as_string(document: str) -> Variant:
 
     Example: Json.as_string(Json.parse("7")?)  # => Err("expected String")
     """
+    if document[:1] == '"' == document[-1] and "\\" not in document:
+        return Ok(document[1:-1])
     return _scalar(document, json_to_string)
 
 
@@ -131,23 +141,33 @@ def is_string(text: str, key: str) -> bool:
 
     Example: Json.is_string("{\\"age\\":7}", "age")  # => false
     """
-    tree = _tree_of(without_mark(text))
+    tree = entry_of(without_mark(text))[1]
     return tree.__class__ is dict and tree.get(key).__class__ is str
 
 
-def _tree_of(document: str) -> Any:
-    # An inexact tree is enough, because a part is returned in canonical form.
-    return entry_of(document)[1]
+def _part(parent: Entry, step: str | int, tree: Any) -> str:
+    """Return the member or element `step` as a `Json` value, and cache it for the next lookup.
 
-
-def _part(tree: Any) -> str:
-    """Return a part as a `Json` value. An array or object is cached for the next lookup."""
+    The tree may be inexact, because the result is in canonical form.
+    """
     cls = tree.__class__
     if cls is int:
         return str(tree)
-    document = json_to_json(tree)
+    if cls is str:
+        return json_string(tree)
+    if cls is Numeral:
+        return canonical_numeral(tree)
+    whole, _, _, parts = parent
+    if (document := parts.get(step)) is not None:
+        return document
+    document = canonical(tree) if len(whole) > MAX_SINGLE_SCAN else canonical_at_once(tree)
     if cls is dict or cls is list:
         remember(document, tree, False)
+    if len(document) >= MIN_KEPT_LENGTH:
+        # A loop that gets the same large part in each iteration would take quadratic time.
+        if len(parts) >= _MAX_PARTS:
+            parts.clear()
+        parts[step] = document
     return document
 
 

@@ -17,10 +17,11 @@ from meshrt.values.json.parse import parse
 from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.preemption_marks import preemptible
 
-type Entry = tuple[str, Any, bool]
-"""A document, its shared tree, and whether the tree is *exact*.
+type Entry = tuple[str, Any, bool, dict[str | int, str]]
+"""A document, its shared tree, whether the tree is *exact*, and the texts of recent large parts.
 
-An inexact tree has the same values, but another order of members or spelling of numbers.
+An inexact tree has the same values, but another order of members or spelling of numbers. The parts
+are direct members or elements, by key or index.
 """
 
 MAX_DOCUMENTS = 32
@@ -57,7 +58,7 @@ def entry_of(document: str, must_be_exact: bool = False) -> Entry:
 def remember(document: str, tree: Any, is_exact: bool) -> Entry:
     """Add the most recent document, and return its entry."""
     global _entries
-    newest = document, tree, is_exact
+    newest: Entry = document, tree, is_exact, {}
     # Only a lookup justifies an earlier tree. Two entries for one string would keep each other.
     kept = [
         entry

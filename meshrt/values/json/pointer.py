@@ -31,7 +31,7 @@ def find_part(document: str, path: str, decode: Decoder) -> Variant:
         raise Panic(f"Json.find: the path must start with `/`, got {path}")
     if "~" in path:
         steps = [step.replace("~1", "/").replace("~0", "~") for step in steps]
-    _, tree, is_exact = entry_of(document)
+    _, tree, is_exact, _ = entry_of(document)
     part = _follow(tree, steps)
     if not is_exact:
         # A Map would reveal the order of the input, and a Decimal its spelling.

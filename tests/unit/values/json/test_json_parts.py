@@ -192,7 +192,7 @@ def test_document_that_two_processes_parse_at_once_is_released(
     monkeypatch.setattr(parsed_documents, "parse", preempted)
     entry_of(padded(0))
     entry_of("1")
-    assert parsed_documents._entries == [("1", 1, True)]
+    assert parsed_documents._entries == [("1", 1, True, {})]
 
 
 def test_parsing_is_preemptible_but_the_collector_callback_is_not(
