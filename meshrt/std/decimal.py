@@ -17,7 +17,8 @@ _INT_DIGITS = 19
 def from_text(text: str) -> Variant:
     """Parse a decimal number, which may have a sign, a point and surrounding whitespace.
 
-    Returns `None` for anything else, including an exponent or more than 150,000 characters.
+    The text of a finite Float is also valid, as in `1.5e-7`. Returns `None` for anything else,
+    including other exponents or more than 150,000 characters.
 
     Example: String.to_decimal("0.10")  # prints as Some(0.10)
     """

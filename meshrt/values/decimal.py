@@ -9,8 +9,9 @@ from _operator import attrgetter
 lazy import decimal
 
 from meshrt.values.collections.chunked import strip_text
+from meshrt.values.number import parsed_float
 from meshrt.values.slots import add_aliases
-from meshrt.values.to_string import WHITE_SPACE
+from meshrt.values.to_string import WHITE_SPACE, float_text, positional_text
 
 __mesh_preemptible__ = True
 
@@ -69,9 +70,14 @@ def decimal_of(digits: str | int = 0) -> Decimal:
 
 
 def parsed_decimal(text: str) -> Decimal | None:
-    """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
+    """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long.
+
+    An exponent is valid only in the text of a Float, which limits the number of digits.
+    """
     if len(text) <= MAX_PARSED_LENGTH and is_decimal(text):
         return Decimal((_exact or _load_exact()).number(text))
+    if "e" in text and (real := parsed_float(text)) and float_text(real) == text:
+        return decimal_of(positional_text(real))
     trimmed = strip_text(text, WHITE_SPACE)
     return parsed_decimal(trimmed) if len(trimmed) < len(text) else None
 
