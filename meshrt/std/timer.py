@@ -39,8 +39,9 @@ def send_after(pid: Pid, ms: int, message: object) -> None:
 def apply_after(ms: int, function: Callable[[], object]) -> None:
     """Call a function after `ms` milliseconds, in a new process without a link.
 
-    A negative delay counts as 0. The call cannot be cancelled, and keeps the program alive even if
-    the caller exits. It is lost if the node stops; a cast to an entity with `after:` is not.
+    A negative delay counts as 0. The functions start in the order of their deadlines. The call
+    cannot be cancelled, and keeps the program alive even if the caller exits. It is lost if the
+    node stops; a cast to an entity with `after:` is not.
 
     Example: let me = self()
              Timer.apply_after(10, fn -> send(me, "tea is ready") end)

@@ -1,11 +1,13 @@
 """Delayed and periodic messages and delayed calls, which implement the timers of `Timer`."""
 
+from collections import deque
 from collections.abc import Callable, Container, Generator
 from functools import partial
 from time import monotonic
 from typing import Any, Final
 
 from meshrt.process.core.dead_letters import send_from, sender_site
+from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.held_effects import held_effects, perform
 from meshrt.process.core.key_role import KeyRole, key_role
 from meshrt.process.core.pid import Pid
@@ -13,14 +15,21 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NOCONNECTION, SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn_unowned, spawn_value
+from meshrt.process.core.spawning import spawn, spawn_unowned
+from meshrt.process.core.suspending import call
 from meshrt.process.core.timers import Timer
+from meshrt.system.crash.report import check_end
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 # For each remote receiver of timers, the process that monitors it.
 _watchers: Final[dict[Pid, Process]] = per_run({})
 
 DELAYED_CALLS: Final[dict[Timer, None]] = per_run({})
 """The pending timers of `spawn_after`, oldest first."""
+
+# The functions of `spawn_after` whose timers have fired, oldest first. New processes start in any
+# order, so each takes its function from here.
+_due_functions: Final[deque[Callable[[], object]]] = per_run(deque())
 
 # A remote receiver is not monitored for a one-shot timer of up to this many seconds. The
 # monitor would cost more than the memory that it could free.
@@ -162,7 +171,8 @@ def spawn_after(ms: int, function: Callable[[], object]) -> None:
 
     def fire(timer: Timer) -> None:
         del DELAYED_CALLS[timer]
-        spawn_value(function)
+        _due_functions.append(function)
+        spawn(_call_oldest)
 
     def start() -> None:
         DELAYED_CALLS[scheduler.timers.start(due, fire, awaited=True)] = None
@@ -171,8 +181,15 @@ def spawn_after(ms: int, function: Callable[[], object]) -> None:
     perform(start)
 
 
+@preemptible_in_callback
+def _call_oldest(me: Process) -> Generator[Any, Any]:
+    function = _due_functions.popleft()
+    check_end((yield from call(me, function)), code_of(function, ()), of_main=False)
+
+
 def cancel_delayed_calls(kept: Container[Timer]) -> None:
-    """Cancel the timers of `spawn_after` that are not in `kept`."""
+    """Cancel the timers of `spawn_after` that are not in `kept`, after killing their processes."""
+    _due_functions.clear()
     for timer in [timer for timer in DELAYED_CALLS if timer not in kept]:
         del DELAYED_CALLS[timer]
         scheduler.timers.cancel(timer)

@@ -41,6 +41,7 @@ fn main() do
   spawn(fn -> Timer.apply_after(1, fn -> send(me, "orphan") end) end)
   show_next()
   Timer.apply_after(0, fn -> panic("delayed failure") end)
+  Timer.apply_after(0, fn -> Err("delayed error") end)
   10
     |> Timer.apply_after(last_words)
 end
