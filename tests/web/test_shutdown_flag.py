@@ -61,9 +61,9 @@ println("returned ${Process.shutdown_requested()}")
 
 @pytest.fixture
 def start(tmp_path: Path) -> Iterator[Start]:
-    def run(main: str, **constants: object) -> Program:
+    def run(main: str, definitions: str = "", **constants: object) -> Program:
         path = tmp_path / "server.mpl"
-        path.write_text(f"{ROUTER}\nfn main() do\n{main}\nend\n")
+        path.write_text(f"{ROUTER}{definitions}\nfn main() do\n{main}\nend\n")
         return Program(path, constants=constants, MESH_HTTP_DRAIN_MS="0")
 
     with killing_programs():
@@ -102,6 +102,21 @@ def test_handler_stops_all_servers(start: Start, tmp_path: Path) -> None:
     with Client(int(ports["HTTP"])) as client:
         assert client.request("/stop").body == "stopping"
     assert program.end()[:2] == (0, ["Ok(())"])
+
+
+SUPERVISED = """
+supervisor App do
+  child web do
+    start: fn -> spawn(fn -> HTTP.serve(router(), 0, "127.0.0.1") end) end
+  end
+end
+"""
+
+
+def test_supervisor_does_not_restart_a_server_that_has_returned(start: Start) -> None:
+    program = start("Process.install_shutdown_signals()\nspawn_link(App)\n()", SUPERVISED)
+    port_of(program)
+    assert program.end(signal.SIGTERM)[:2] == (0, [])
 
 
 def test_request_that_outlasts_the_timeout_is_closed(start: Start) -> None:

@@ -84,11 +84,11 @@ class Child:
         """Return a new child with the same specification."""
         return Child(self.name, self.start, self.restart, self.shutdown)
 
-    def wants_restart(self, reason: Reason) -> bool:
+    def wants_restart(self, reason: Reason, is_shutting_down: bool) -> bool:
         """Return whether the child should be restarted after it exits with `reason`."""
-        if self.restart == "transient":
-            return reason.crashing
-        return self.restart == "permanent"
+        if self.restart == "temporary":
+            return False
+        return reason.crashing or (self.restart == "permanent" and not is_shutting_down)
 
 
 class RestartIntensity:
@@ -246,13 +246,17 @@ class Supervision:
         """The number of running children."""
         return len(self._of)
 
-    def on_exit(self, pid: Pid, reason: Reason, now: float) -> Plan:
-        """Record that `pid` exited with `reason` at `now` (seconds), and return the response."""
+    def on_exit(self, pid: Pid, reason: Reason, now: float, is_shutting_down: bool = False) -> Plan:
+        """Record that `pid` exited with `reason` at `now` (seconds), and return the response.
+
+        If `is_shutting_down`, a permanent child counts as transient. A child that has returned
+        because of the shutdown flag would return again at once, until the supervisor gives up.
+        """
         child = self._of.get(pid)
         if child is None:
             return Plan()
         self.record_stop(child)
-        if not child.wants_restart(reason):
+        if not child.wants_restart(reason, is_shutting_down):
             if child.restart == "temporary" or self.template is not None:
                 self.forget(child)
             return Plan()

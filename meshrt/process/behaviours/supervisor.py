@@ -46,6 +46,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import call
 from meshrt.process.core.system_messages import DOWN, SystemMessage
+from meshrt.process.shutdown_flag import SHUTDOWN_FLAG
 from meshrt.system import log
 from meshrt.system.crash.report import CRASHED, report
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -310,7 +311,7 @@ def _on_child_exit(
     child = state.supervision.child_of(pid)
     if child is None:
         return
-    plan = state.supervision.on_exit(pid, reason, monotonic())
+    plan = state.supervision.on_exit(pid, reason, monotonic(), SHUTDOWN_FLAG.is_set)
     cause = f"{child.name} {pid} exited: {reason.text}"
     # The crash report of a remote child is not in the log of this node.
     if plan.failure is not None and pid.remote_node:

@@ -97,6 +97,14 @@ def test_restart_depends_on_restart_type_and_exit_reason(
     assert family.running == ""
 
 
+@pytest.mark.parametrize(("reason", "restarted"), [(NORMAL, ""), (SHUTDOWN, ""), (CRASH, "a")])
+def test_only_a_crash_restarts_a_child_during_a_shutdown(reason: Reason, restarted: str) -> None:
+    supervision = Family("one_for_one", "permanent").supervision
+    pid = supervision.children[0].pid
+    assert pid is not None
+    assert names(supervision.on_exit(pid, reason, 0.0, is_shutting_down=True).start) == restarted
+
+
 @pytest.mark.parametrize(
     ("strategy", "stopped", "started"),
     [
