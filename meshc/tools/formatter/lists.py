@@ -69,7 +69,7 @@ def list_elements(cx: Formatter, listed: Node) -> list[Element]:
     return [Element((node,), at) for node, at in zip(nodes, [*commas, last], strict=True)]
 
 
-@rule("type_args", "bound_args", "type_params", "variant_fields", "for_names", "setup_nothing")
+@rule("type_args", "bound_args", "type_params", "variant_fields", "for_names")
 @rule("pat_tuple", "pat_args", "pat_list")
 def format_list(cx: Formatter, n: Node, at: int = 0, shape: Shape = INLINE) -> Part:
     """Lay out the list `"(" x? ")"` that starts at child `at` of `n`."""

@@ -399,3 +399,8 @@ def test_entity_decorator_is_on_the_line_of_its_service() -> None:
 )
 def test_decorators_of_workflows_and_steps(text: str, expected: str) -> None:
     assert laid_out(text, 40) == expected
+
+
+@pytest.mark.parametrize("word", ["setup", "teardown"])
+def test_setup_and_teardown_keep_their_parentheses(word: str) -> None:
+    assert laid_out(f"{word} ( )do⏎f()⏎end", path="a.test.mpl") == f"{word}() do⏎  f()⏎end⏎"
