@@ -29,7 +29,7 @@ from meshc.source import Source, SourceError, Span, decode_source
 from meshc.syntax import parse, tree
 
 # Every file with a block matches. A false positive, such as a comment, becomes a single part.
-_HEADER = re.compile(rb"module\s*#=|module\s+[^\s#]+\s*(?:do\b|#=|\.)")
+_HEADER = re.compile(rb"module\s*#=|module\s+[^\s#]+\s*(?:do\b|#|\.)")
 
 
 @dataclass(frozen=True, slots=True)
