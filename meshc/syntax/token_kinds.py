@@ -35,6 +35,9 @@ ITEM_KEYWORDS: Final = ("fn", "def", "pub", "import", *DEFINITION_KEYWORDS)
 
 CONSTANT_KEYWORDS: Final = ("true", "false", "nil")
 
+OWNERSHIP_WORDS: Final = ("borrow", "consume")
+"""The words that are keywords only before the type of a parameter."""
+
 _OTHER_KEYWORDS: Final = (
     "after", "and", "break", "call", "cast", "continue", "do", "else", "end", "in", "json", "let",
     "not", "or", "return", "self", "send", "spawn", "terminate", "when", "where",

@@ -2,7 +2,13 @@
 
 from typing import Final
 
-from meshc.syntax.token_kinds import CONSTANT_KEYWORDS, CONTROL_KEYWORDS, FIELDS, KEYWORDS
+from meshc.syntax.token_kinds import (
+    CONSTANT_KEYWORDS,
+    CONTROL_KEYWORDS,
+    FIELDS,
+    KEYWORDS,
+    OWNERSHIP_WORDS,
+)
 
 CONSTANTS: Final = CONSTANT_KEYWORDS
 CONTROL: Final = (
@@ -20,8 +26,7 @@ DECLARATIONS: Final = tuple(
 KEYS: Final = tuple(sorted(FIELDS))
 """Keywords that can be names of fields."""
 
-OWNERSHIP: Final = ("borrow", "consume")
-"""Words that are keywords only before the type of a parameter."""
+OWNERSHIP: Final = OWNERSHIP_WORDS
 
 TESTS: Final = ("test", "describe")
 AROUND_TESTS: Final = ("setup", "teardown")
