@@ -22,6 +22,7 @@ from meshrt.values.json.encode import json_string
 from meshrt.values.json.numerals import Numeral, canonical_numeral
 from meshrt.values.json.parse import MAX_SINGLE_SCAN, parse
 from meshrt.values.json.parsed_documents import MIN_KEPT_LENGTH, entry_of, remember
+from meshrt.values.json.strict_parser import JsonSyntaxError
 lazy from meshrt.values.json.parsed_documents import Entry
 
 __mesh_preemptible__ = True
@@ -86,8 +87,9 @@ def as_string(document: str) -> Variant:
 
     Example: Json.as_string(Json.parse("7")?)  # => Err("expected String")
     """
-    if document[:1] == '"' == document[-1] and "\\" not in document:
-        return Ok(document[1:-1])
+    text = document[1:-1]
+    if document == f'"{text}"' and '"' not in text and "\\" not in text and text.isprintable():
+        return Ok(text)
     return _scalar(document, json_to_string)
 
 
@@ -98,7 +100,12 @@ def as_int(document: str) -> Variant:
 
     Example: Json.as_int(Json.parse("7.5")?)  # => Err("expected Int")
     """
-    if len(document) <= _SAFE_DIGITS and document.isdigit():
+    if (
+        len(document) <= _SAFE_DIGITS
+        and document.isascii()
+        and document.isdigit()
+        and document[0] != "0"
+    ):
         return Ok(int(document))
     result = _scalar(document, json_to_int)
     return result if result.__class__ is Ok else Err("expected Int")
@@ -173,8 +180,12 @@ def _part(parent: Entry, step: str | int, tree: Any) -> str:
 
 def _scalar(document: str, decode: Decoder) -> Variant:
     # A scalar is not cached, because it would displace the document that it comes from.
-    is_composite = document[:1] in "[{"
     try:
-        return Ok(decode(None if is_composite else parse(document)))
+        tree = None if document[:1] in "[{" else parse(document)
+    except JsonSyntaxError:
+        # A String converts to Json without a check.
+        tree = None
+    try:
+        return Ok(decode(tree))
     except JsonMismatch as mismatch:
         return Err(mismatch.text())

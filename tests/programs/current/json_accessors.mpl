@@ -24,5 +24,9 @@ fn main() do
   for text in ["""{"a": ""}""", """{"a": 1}""", """{"a": null}""", "{}", """["a"]""", "{"] do
     println("${Json.is_string(text, "a")}")
   end
+
+  for text in ["abc", "", "\"", "\"a\"b\"", "\"a\nb\"", "007", "²", "0"] do
+    println("${Json.as_string(text)} ${Json.as_int(text)} ${Json.as_bool(text)}")
+  end
   Ok(())
 end
