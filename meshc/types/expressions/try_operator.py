@@ -33,6 +33,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    all_subterms,
     built_in_name,
     children,
     fits_anything,
@@ -157,7 +158,12 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
             error = children(prune(frame.result))[1]
         failure = coerce(cx, result_of(operand.args[0], error), operand, node.span, node.operand)
         if failure is not None:
-            actual, expected = show(operand.args[1]), show(result.args[1])
+            errors = operand.args[1], result.args[1]
+            actual, expected = map(show, errors)
+            advice = f"convert the error to {expected} with `map_err` or `case`"
+            # An impl belongs in the module of one of its types.
+            if any(isinstance(part, TCon) and part.module for part in all_subterms(errors)):
+                advice += f", or add `impl From<{actual}> for {expected}`"
             cx.error(
                 "E0036",
                 f"`?` requires function to return Result with error type {actual}, not {expected}",
@@ -165,10 +171,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
                 label=f"the error is of type {actual}",
                 labels=labels,
                 notes=[f"the function returns {show(result)}"],
-                helps=[
-                    f"convert the error to {expected} with `case`, or add `impl From<{actual}> for "
-                    f"{expected}`"
-                ],
+                helps=[advice],
             )
 
 
