@@ -89,12 +89,12 @@ def _report(cx: Context, part: tree.Pattern, description: str, advice: str) -> N
 
 
 def report_ambiguous_arm(cx: Context, env: Env, node: tree.Case, subject: Type) -> bool:
-    """Report E0100 if a line that only its indentation makes an arm could also be a statement.
+    """Report E0100 if an arm without `->` may be meant as a statement of the arm above.
 
-    That is so if the `case` is complete without the line, and the line has no new variable.
-    Return whether it was reported.
+    That is so if the layout suggests it, the `case` is complete without the arm, and the arm has no
+    new variable. Return whether it was reported.
     """
-    dedented = _dedented_arms(cx.source.text, node.arms)
+    dedented = _dedented_arms(cx.source.text, node.arms) or _arms_after_calls(cx, node.arms)
     if not dedented or any(_has_new_name(cx, env, *pair) for pair in dedented.items()):
         return False
     errors = cx.errors
@@ -109,9 +109,11 @@ def report_ambiguous_arm(cx: Context, env: Env, node: tree.Case, subject: Type) 
         "E0100",
         f"`{line}` could be an arm, or a statement of the arm above",
         arm.span,
-        label="this is indented like an arm, but the `case` is complete without it",
+        label="this is in the place of an arm, but the `case` is complete without it",
         labels=[Label(above.pattern.span, "the body of this arm could continue there")],
-        helps=[f"indent a statement like its body, and write an arm as `{line} -> {line}`"],
+        helps=[
+            f"indent all statements of a body below its `->`, or write an arm as `{line} -> {line}`"
+        ],
     )
     return True
 
@@ -129,6 +131,28 @@ def _dedented_arms(text: str, arms: Sequence[tree.Arm]) -> dict[tree.Arm, tree.A
             if "\n" in head.partition("->")[2]:
                 dedented[arm] = above
     return dedented
+
+
+def _arms_after_calls(cx: Context, arms: Sequence[tree.Arm]) -> dict[tree.Arm, tree.Arm]:
+    """Map each arm without `->` to the arm above, if it seems to continue that arm's call.
+
+    An example is `Err(e) -> log(e); Err(e)`. An arm that is aligned with the other is no such case.
+    """
+    return {
+        arm: above
+        for above, arm in pairwise(arms)
+        if arm.is_bare
+        and arm.guard is None
+        and any(map(_is_call, above.body.statements))
+        and cx.source.position(arm.span.start)[1] != cx.source.position(above.span.start)[1]
+    }
+
+
+def _is_call(node: tree.Node) -> bool:
+    if isinstance(node, tree.Call):
+        callee = node.callee
+        return not (isinstance(callee, tree.Name | tree.Field) and callee.name[:1].isupper())
+    return isinstance(node, tree.Pipe | tree.Try | tree.Send | tree.Spawn)
 
 
 def _has_new_name(cx: Context, env: Env, arm: tree.Arm, above: tree.Arm) -> bool:
