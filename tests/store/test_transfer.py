@@ -59,6 +59,37 @@ DERIVED = {
 """The columns that an export leaves out, by table. None means all columns."""
 
 
+WIDE_INTEGERS = """
+@entity service Vault do
+  fn init(_name :: String) -> List<(U64, U128, I128)> = []
+
+  call Add(items :: List<(U64, U128, I128)>) :: String do |state|
+    (state ++ items, "${state}")
+  end
+end
+
+fn main() do
+  let a = U64.parse("%d")?
+  let b = U128.parse("%d")?
+  let c = I128.parse("%d")?
+  println(Vault.add("a", [(a, b, c)]))
+  Ok(())
+end
+"""
+
+
+@pytest.mark.slow
+def test_wide_integers_survive_an_export_and_an_import(tmp_path: Path) -> None:
+    extremes = 2**64 - 1, 2**128 - 1, -(2**127)
+    program, file = tmp_path / "vault.mpl", tmp_path / "export"
+    program.write_text(WIDE_INTEGERS % extremes)
+    source, target = Store(tmp_path / "source.db"), Store(tmp_path / "target.db")
+    assert source.meshc("run", program).stdout == "[]\n"
+    assert source.meshc("store", "export", file).returncode == 0
+    assert target.meshc("store", "import", file).returncode == 0
+    assert target.meshc("run", program).stdout == f"[{extremes}]\n"
+
+
 def test_every_column_is_exported_or_listed_as_derived(tmp_path: Path) -> None:
     store = Store(tmp_path / "store.db")
     using(store, joined)
