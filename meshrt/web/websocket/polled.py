@@ -36,9 +36,6 @@ _GRACE: Final = 60.0
 _CLOSED: Final = "the WebSocket is closed"
 _POLICY_VIOLATION: Final = 1008
 
-# A longer timeout, in milliseconds, is as good as none.
-_MAX_WAIT: Final = 1 << 40
-
 
 class PolledConnection(ClientLink):
     """A connection that queues its messages. The process `caller` waits until it is established."""
@@ -159,7 +156,7 @@ class PolledConnection(ClientLink):
         return last
 
     def _wait(self, me: Process, ms: int) -> Generator[Any, Any]:
-        timer = scheduler.start_timeout(monotonic() + min(ms, _MAX_WAIT) / 1000, self._wake_reader)
+        timer = scheduler.start_timeout(monotonic() + ms / 1000, self._wake_reader)
         self._reader, me.awaiting = me, self._inbox
         try:
             yield

@@ -210,6 +210,16 @@ def test_prompt_reader_keeps_up_with_a_burst(peer: Peer) -> None:
 
 
 @pytest.mark.slow
+def test_largest_timeout_is_accepted(peer: Peer) -> None:
+    body = """
+  let c = open(WsClient.options())
+  WsClient.send_text(c, "a").unwrap()
+  show(WsClient.recv(c, 9223372036854775807).is_ok())
+"""
+    assert peer.run(body) == ["true"]
+
+
+@pytest.mark.slow
 def test_connection_has_one_reader_at_a_time(peer: Peer) -> None:
     body = """
   let c = open(WsClient.options())
