@@ -161,6 +161,20 @@ def test_busy_loop_sees_the_signal(start: Start) -> None:
     assert program.end(signal.SIGTERM)[:2] == (0, ["left"])
 
 
+def test_server_drains_if_main_sees_the_signal_first_and_returns(start: Start) -> None:
+    program = start(
+        "Process.install_shutdown_signals()\n"
+        'spawn(fn do\nHTTP.serve(router(), 0, "127.0.0.1")\nprintln("returned")\nend)\n'
+        "let _ = IO.read_line()\n"
+        'println("looping")\n'
+        "while not Process.shutdown_requested() do\n()\nend"
+    )
+    port_of(program)
+    program.write("continue")
+    program.expect("looping")
+    assert program.end(signal.SIGTERM)[:2] == (0, ["returned"])
+
+
 def test_signal_stops_a_program_that_only_reads_the_flag(start: Start) -> None:
     program = start(SERVING.replace("Process.install_shutdown_signals()", ""))
     port_of(program)

@@ -119,6 +119,26 @@ def test_slow_lookup_times_out(monkeypatch: pytest.MonkeyPatch, closed_port: int
     assert COUNTERS.totals["dns_micros"] > 0
 
 
+def test_connections_that_lose_the_race_are_closed(monkeypatch: pytest.MonkeyPatch) -> None:
+    sockets: list[socket.socket] = []
+    both_started = trio.Event()
+
+    async def connect(_family: int, _address: object) -> socket.socket:
+        sockets.append(sock := socket.socket())
+        if len(sockets) == 2:
+            both_started.set()
+        else:
+            await both_started.wait()
+        return sock
+
+    monkeypatch.setattr(network, "_connect_to", connect)
+    monkeypatch.setattr(network, "_ATTEMPT_DELAY", 0)
+    targets = [(socket.AF_INET, ("127.0.0.1", port)) for port in (1, 2)]
+    with trio.run(network._connect_to_any, targets) as winner:
+        assert len(sockets) == 2
+        assert [sock for sock in sockets if sock.fileno() >= 0] == [winner]
+
+
 def test_slow_connection_times_out(monkeypatch: pytest.MonkeyPatch, deaf_port: int) -> None:
     monkeypatch.setattr(network, "wait_writable", lambda _socket: trio.sleep_forever())
     assert_times_out(f"http://127.0.0.1:{deaf_port}/", "connect")
