@@ -23,16 +23,19 @@ def test_backpressure_suspends_only_the_flooding_process(run: Run) -> None:
     sender.expect("0 0")
     victim.process.send_signal(signal.SIGSTOP)
     sender.write("flood")
-    # The flooding process is parked, not spinning.
-    sender.write("what")
-    while sender.match("what (.*)").group(1) != "waiting":
+
+    def until_parked() -> None:
+        # The process runs again whenever the OS grows the socket's buffer.
         sender.write("what")
+        while sender.match("what (.*)").group(1) != "waiting":
+            sender.write("what")
+
+    until_parked()
     # Another process can still exchange messages with a third node.
     for number in range(3):
         sender.write(f"hello {number}")
         sender.expect(f"hello {number}")
-    sender.write("what")
-    sender.expect("what waiting")
+    until_parked()
     assert "flooded" not in sender.output
     victim.process.send_signal(signal.SIGCONT)
     sender.expect("flooded")
