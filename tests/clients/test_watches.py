@@ -410,7 +410,7 @@ def test_mesh_client_gets_subscribes_and_serves(
             assert b'"cards":{"a":"milk"}' in events.readline()
         getattr(boards, name).put("mesh", "b", "tea")
         client.error(rf"a subscriber of {name}\.share crashes: .*division by zero")
-        assert client.end()[0] == 1
+        assert client.end()[0] == 101
 
 
 @pytest.mark.slow

@@ -62,7 +62,8 @@ WITHOUT_PAYLOAD = {
     "Name": "register unregister whereis",
     "Node": "disconnect list of ping read_cookie start_client start_client_from_env "
     "start_from_env stop roles with_role",
-    "Process": "link list register self trap_exit unlink unregister whereis",
+    "Process": "install_shutdown_signals request_shutdown shutdown_requested "
+    "link list register self trap_exit unlink unregister whereis",
     "Service": "",
     "Singleton": "",
     "Supervisor": "child count",

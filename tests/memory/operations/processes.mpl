@@ -233,6 +233,10 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "timer fires" ->
       Timer.send_after(spawn(sink, ""), 1, payload)
       confirmed()
+    "delayed function runs" ->
+      let pid = spawn(sink, "")
+      Timer.apply_after(1, fn -> send(pid, payload) end)
+      confirmed()
     "timer is cancelled" -> Timer.cancel(Timer.start(spawn(sink, ""), long(), payload))
     "interval is cancelled" -> Timer.cancel(Timer.send_every(spawn(sink, ""), long(), payload))
     "receiver of an interval exits" ->

@@ -1,4 +1,5 @@
 let prices = %{"tea" => 3}
+let _ = println("before")
+let price = prices["coffe"]
 
-println("before")
-println("${prices["coffe"]}")
+fn main() = println("${price}")

@@ -123,7 +123,7 @@ fn main() do
   println("${branch(false)} ${branch(true)} ${clause(1)} ${local(1)} ${errors()}")
   println(Json.parse("x").unwrap_or("fallback"))
   println("${List.contains([json {}], "x")} ${json {} == "x"} ${is_empty("x")}")
-  println("${Json.parse("{}") == Ok("{}")} ${%{json {} => 1}["x"]} ${[json {}, "x"]}")
+  println("${Json.parse("{}") == Ok("{}")} ${%{json {} => 1}.get_or("x", 0)} ${[json {}, "x"]}")
   println("${age("x")} ${age(json { age: 7 })} ${JSON.encode("x")}")
   println("${concatenated(json {}, json {})} ${json {}.length()} ${List.map([json {}], shout)}")
   let event = Event {

@@ -117,7 +117,8 @@ def test_largest_int_in_any_argument_has_the_same_result_without_the_optimizer(
         for at, body in enumerate(bodies):
             try:
                 module[f"case_{at}"]()
-            except Panic:
+            # The runtime reports the KeyError of an inlined `Map.get` as a panic.
+            except Panic, KeyError:
                 print("panic")
             by_body[body] = capsys.readouterr().out
         return by_body

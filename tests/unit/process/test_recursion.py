@@ -302,7 +302,7 @@ def in_worker(me, parent):
 STOPS = {
     "exit signal": ("pid.exit(me, SHUTDOWN, linked=False)", 0),
     "kill": ("pid.interrupt(KILLED)", 0),
-    "crash of main": ("me.link(pid); raise Panic('main')", 1),
+    "crash of main": ("me.link(pid); raise Panic('main')", 101),
     "exit of the program": ("sys.exit(3)", 3),
     "SIGTERM": ("os.kill(os.getpid(), signal.SIGTERM); yield from me.sleep(60_000)", 143),
 }

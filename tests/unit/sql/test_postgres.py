@@ -500,7 +500,7 @@ def test_mesh_program_queries_postgresql(postgres: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", postgres]
     done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
-    assert (done.stdout, done.stderr) == ("1 5 None\n2 8 Some(x)\nOk(2)\n", "")
+    assert (done.stdout, done.stderr) == ("1 5.0 None\n2 8.0 Some(x)\nOk(2)\n", "")
 
 
 INTERRUPTED = """

@@ -259,7 +259,7 @@ def test_program_that_calls_no_entity_fires_timers(tmp_path: Path, body: str) ->
 
 def test_functions_for_tests_and_invalid_settings_fail_clearly(tmp_path: Path) -> None:
     status, _, errors = run(tmp_path, "fn main() = Entity.advance(1)")
-    assert (status, "`Entity.advance` can be used only in a test" in errors) == (1, True)
+    assert (status, "`Entity.advance` can be used only in a test" in errors) == (101, True)
     status, _, errors = run(tmp_path, 'fn main() = Counter.add("a", 1)', MESH_ENTITIES_MAX="0")
     assert (status, "MESH_ENTITIES_MAX must be an integer" in errors) == (1, True)
 
