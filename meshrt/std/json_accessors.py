@@ -30,7 +30,7 @@ __mesh_preemptible__ = True
 # Every number with this many digits is an Int.
 _SAFE_DIGITS = 18
 
-# The number of large parts whose texts are kept with a document.
+# The number of large parts whose strings are kept with a document.
 _MAX_PARTS = 8
 
 

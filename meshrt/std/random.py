@@ -109,7 +109,7 @@ def seed(number: int) -> int:
 
 
 def seed_process(number: int) -> None:
-    """Give the running process its own generator. This is `Random.seed` without its result."""
+    """Create a generator for the running process. This is `Random.seed` without its result."""
     process = _running()
     if process is not None and process not in _seeded:
         process.at_exit(_seeded.pop)

@@ -18,7 +18,7 @@ from meshrt.values.json.strict_parser import JsonSyntaxError
 from meshrt.values.preemption_marks import preemptible
 
 type Entry = tuple[str, Any, bool, dict[str | int, str]]
-"""A document, its shared tree, whether the tree is *exact*, and the texts of recent large parts.
+"""A document, its shared tree, whether the tree is *exact*, and the strings of recent large parts.
 
 An inexact tree has the same values, but another order of members or spelling of numbers. The parts
 are direct members or elements, by key or index.

@@ -1,5 +1,7 @@
 let prices = %{"tea" => 3}
+
 let _ = println("before")
+
 let price = prices["coffe"]
 
 fn main() = println("${price}")

@@ -1,4 +1,4 @@
-"""Thousands of errors, and very long lines, give short output."""
+"""Thousands of errors, and very long lines, produce short output."""
 
 import json
 
