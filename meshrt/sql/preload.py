@@ -11,7 +11,7 @@ from meshrt.sql import execute
 from meshrt.sql.fragment import Membership, identifier, quote_table_name
 from meshrt.sql.row_decoding import RowMismatch, unambiguous
 from meshrt.values import Err, List, Map, Ok
-from meshrt.values.sql_strings import EMPTY, NULL
+from meshrt.values.sql_strings import EMPTY, Blob
 lazy from meshrt.process.api import Process
 lazy from meshrt.sql.database import Pool
 lazy from meshrt.sql.execute import Running
@@ -113,10 +113,12 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
     """Query the related rows. Return a function that attaches them to a row, or `Err`."""
 
     def key_of(row: Map) -> str | None:
-        # An empty string from the database is a valid key. NULL, which equals it as a String, is
-        # not.
-        key: str = unambiguous(row, association.key, NULL)
-        return key if key or key is EMPTY else None
+        key: str | None = unambiguous(row, association.key, None)
+        if key is None:
+            raise RowMismatch(f"'{association.name}' needs the column {association.key}; select it")
+        # Empty text or an empty BLOB from the database is a valid key. NULL, which equals them as a
+        # String, is not.
+        return key if key or key is EMPTY or isinstance(key, Blob) else None
 
     try:
         keys = [key for key in dict.fromkeys(map(key_of, rows)) if key is not None]

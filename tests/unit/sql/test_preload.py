@@ -98,6 +98,23 @@ def test_unknown_association_is_an_error(path: str, message: str) -> None:
     assert load(RecordingPool(), List.of(row(id="1")), path) == Err(message)
 
 
+@pytest.mark.parametrize(("path", "column"), [("posts", "id"), ("user", "user_id")])
+def test_key_that_was_not_selected_is_an_error(path, column):
+    message = f"Repo.preload: '{path}' needs the column {column}; select it"
+    assert load(RecordingPool(), List.of(row(name="Ada")), path) == Err(message)
+
+
+def test_empty_blob_is_a_key():
+    pool = SqlitePool(
+        "CREATE TABLE users (id BLOB)",
+        "CREATE TABLE posts (user_id BLOB, title TEXT)",
+        "INSERT INTO users VALUES (x'')",
+        "INSERT INTO posts VALUES (x'', 'Tea'), (NULL, 'Lost')",
+    )
+    [user] = load(pool, all_of(pool, "users"), "posts")._0
+    assert [post.get("title") for post in user.get("posts")] == ["Tea"]
+
+
 def test_database_error_is_propagated() -> None:
     assert load(RecordingPool(Err("gone")), List.of(row(id="1")), "posts") == Err("gone")
 
