@@ -230,23 +230,23 @@ def test_workers_are_other_os_processes(monkeypatch: pytest.MonkeyPatch) -> None
 
 @on_windows
 @pytest.mark.parametrize(
-    ("feature", "arguments"),
+    ("feature", "arguments", "status"),
     [
-        ("`meshc test`", ["test"]),
-        ("`meshc run --watch`", ["run", "--watch", "node.mpl"]),
-        ("a node", ["run", "node.mpl"]),
-        ("the store of entities and workflows", ["run", "entity.mpl"]),
-        ("the Python worker process of `worker_pid`", ["run", PROGRAMS / "workers.mpl"]),
-        ("`HTTP.static`", ["run", "static.mpl"]),
+        ("`meshc test`", ["test"], 1),
+        ("`meshc run --watch`", ["run", "--watch", "node.mpl"], 1),
+        ("a node", ["run", "node.mpl"], 101),
+        ("the store of entities and workflows", ["run", "entity.mpl"], 1),
+        ("the Python worker process of `worker_pid`", ["run", PROGRAMS / "workers.mpl"], 101),
+        ("`HTTP.static`", ["run", "static.mpl"], 101),
     ],
 )
-def test_posix_feature_recommends_wsl(feature: str, arguments: list[str]) -> None:
+def test_posix_feature_recommends_wsl(feature: str, arguments: list[str], status: int) -> None:
     write("node.mpl", 'fn main() = println("${Node.start("a@127.0.0.1:0", "secret")}")\n')
     write("static.mpl", 'fn main() = HTTP.serve(HTTP.static(HTTP.router(), "/", "."), 0)\n')
     # `main` never calls the entity, whose timers must not be lost in silence.
     entity = "@entity service Lamp do\n  fn init(_key :: String) = 0\nend\n"
     write("entity.mpl", f"{entity}fn main() = Timer.sleep({TIMEOUT * 1000})\n")
-    output, errors = meshc(*arguments, status=1)
+    output, errors = meshc(*arguments, status=status)
     assert (output, errors.count("WSL")) == ("", 1)
     assert f"{feature} needs Linux or macOS" in errors
 
