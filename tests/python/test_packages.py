@@ -42,8 +42,8 @@ def test_program_uses_numpy_pandas_and_pydantic() -> None:
         "[3] 1.25 0.5 [0.0, 1.0, 2.0] true",
         "[0.  0.5 1. ] Err(expected Int, found float64: 1.5)",
         "the same object: true",
-        "Ok(%{1 => 1.5, 2 => 5.0}) Err(KeyError: 'Column not found: nope') "
-        "[Row(1, 1.0), Row(1, 2.0), Row(2, 5.0)]",
+        "Ok(%{1.0 => 1.5, 2.0 => 5.0}) Err(KeyError: 'Column not found: nope') "
+        "[Row(1.0, 1.0), Row(1.0, 2.0), Row(2.0, 5.0)]",
         "3 mistakes",
         "Order(2, Bo, 3.0) 6.0",
     ]

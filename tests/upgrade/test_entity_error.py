@@ -43,7 +43,12 @@ def test_declared_type_opens_the_stored_values_and_replays(store: Store, tmp_pat
     (declarations,) = re.findall(
         r'```mesh\n(@stored\("EntityError"\).*?)fn main', CHANGELOG.read_text(), re.DOTALL
     )
-    done = run(OLD_SOURCE.replace("Entity.attempt", "attempt") + declarations, store, tmp_path)
+    source = OLD_SOURCE.replace("Entity.attempt", "attempt") + declarations
+    # The run has passed the former text of `inspect` to a step, which needs another upgrade step.
+    refused = run(source, store, tmp_path)
+    assert (refused.stdout, refused.returncode) == ("", 1)
+    assert "`step explain`, but this build passes other arguments" in refused.stderr
+    done = run(source.replace("${inspect(failure)}", "${failure}"), store, tmp_path)
     assert (done.stdout, done.returncode) == (FINISHED, 0), done.stderr
     assert "[error]" not in done.stderr
     assert store.verify(tmp_path)["findings"] == []
