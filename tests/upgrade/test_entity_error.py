@@ -19,7 +19,7 @@ CHANGELOG = Path(__file__).parents[2] / "docs/CHANGELOG.md"
 FINISHED = """\
 reply: Panicked(d)
 states: Refused(e) true
-cast: [Noted(Panicked(h))]
+cast: [Noted(Panicked("h"))]
 run: Ok([Panicked(a), Refused(b), Overloaded, Unavailable, Unknown, Panicked(broken), Refused(f), \
 Panicked(g)])
 """
