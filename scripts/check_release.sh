@@ -90,7 +90,7 @@ assert meshc.__file__.startswith(sys.prefix) and meshrt.__file__.startswith(sys.
     session=tests/docs/test_document_sessions.py::test_shell_session_prints_the_documented_output
     unprivileged python -m pytest --all -rfEs --durations 5 --junitxml "$work/tmp/tests.xml" \
         tests/cluster/test_mission_programs.py \
-        "${session}[11-operating.md]" "${session}[09-workflows.md]" "${session}[mesh-in-python.md]" \
+        "${session}[operating.md]" "${session}[workflows.md]" "${session}[mesh-in-python.md]" \
         tests/clients/test_python_client.py::test_client_starts_signals_awaits_and_cancels_runs \
         tests/unit/cli/test_init_command.py \
         tests/cluster/test_cluster_templates.py::test_project_passes_its_tests \

@@ -26,7 +26,7 @@ from tests.docs.code_blocks import BLOCKS, ROOT, TIMEOUT
 from tests.support.free_ports import reserved_ports
 from tests.support.urls import read_url
 
-CHAPTER = BLOCKS[ROOT / "docs" / "guide" / "10-deploying.md"]
+CHAPTER = BLOCKS[ROOT / "docs" / "topics" / "deployment.md"]
 PROJECT = ("meshc", "meshrt", "docs", "pyproject.toml", "README.md", "LICENSE")
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the recipes are for Linux")

@@ -25,16 +25,16 @@ from tests.support.postgres.psql import psql
 pytestmark = pytest.mark.slow
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
-ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/how-to/clients.md", ROOT / "docs/how-to/django.md"}
+ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/topics/clients.md", ROOT / "docs/topics/django.md"}
 ONE_CLUSTER |= {ROOT / "docs/guide/07-application.md"}
-ONE_CLUSTER |= {ROOT / "docs/how-to/transactions.md", ROOT / "docs/how-to/tokens.md"}
+ONE_CLUSTER |= {ROOT / "docs/topics/transactions.md", ROOT / "docs/topics/tokens.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "clients.md": ("fastapi", "httpx", "uvicorn"),
     "computing.md": ("numpy",),
     "django.md": ("django",),
     "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
-    "11-operating.md": ("prometheus_client",),
+    "operating.md": ("prometheus_client",),
     "transactions.md": ("psycopg",),
     "views.md": ("django", "psycopg"),
 }
@@ -54,7 +54,7 @@ def sql_shells(postgres: str) -> Iterator[dict[str, str]]:
 
 def case(document: Path) -> object:
     """Return the test case of a document, in its tier."""
-    if document.name in ("06-clusters.md", "19-web-and-data.md"):
+    if document.name in ("06-clusters.md", "web-and-data.md"):
         return pytest.param(document, id=document.name)
     marks = pytest.mark.external if document.name in NEEDED else pytest.mark.slow
     return pytest.param(document, id=document.name, marks=marks)

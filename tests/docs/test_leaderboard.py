@@ -1,4 +1,4 @@
-"""Simulation of the leaderboard in `docs/how-to/sharded-services.md`."""
+"""Simulation of the leaderboard in `docs/topics/sharded-services.md`."""
 
 import os
 from pathlib import Path
@@ -41,7 +41,7 @@ end
 
 
 def test_leaderboard_is_complete_after_a_crash_of_each_node(tmp_path: Path) -> None:
-    blocks = BLOCKS[ROOT / "docs/how-to/sharded-services.md"]
+    blocks = BLOCKS[ROOT / "docs/topics/sharded-services.md"]
     (program,) = (block.text for block in blocks if "service Leaderboard" in block.text)
     services, _, _ = program.partition("fn main()")
     (tmp_path / "scores.mpl").write_text(services)

@@ -20,7 +20,7 @@ from tests.support.free_ports import reserved_ports
 from tests.support.urls import read_url
 from tests.web.http_client import port_of
 
-PAGE = ROOT / "docs/guide/11-operating.md"
+PAGE = ROOT / "docs/topics/operating.md"
 RULES_PAGE = ROOT / "docs/reference/metrics.md"
 FILES = {block.name: block.text for block in BLOCKS[PAGE] + BLOCKS[RULES_PAGE] if block.name}
 

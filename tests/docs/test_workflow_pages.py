@@ -21,20 +21,20 @@ def files_of(page: str) -> dict[str, str]:
     ("page", "name", "limit"),
     [
         ("saga.md", "saga/orders.mpl", 35),
-        ("job-queue.md", "mail.mpl", 8),
+        ("queues.md", "mail.mpl", 8),
         ("cron.md", "reports.mpl", 8),
     ],
 )
 def test_example_is_short(page: str, name: str, limit: int) -> None:
     """Blank lines and comments count, and `scripts/format --check` fixes the layout."""
-    text = files_of(f"how-to/{page}")[name]
+    text = files_of(f"topics/{page}")[name]
     assert "@workflow" in text
     assert "@step" in text
     assert len(text.splitlines()) <= limit
 
 
 def test_saga_page_shows_the_sample() -> None:
-    files = files_of("how-to/saga.md")
+    files = files_of("topics/saga.md")
     sources = {f"saga/{path.name}" for path in (SAMPLES / "saga").glob("*.mpl")}
     assert set(files) == sources - {"saga/orders.test.mpl"}
     for name, text in files.items():
@@ -45,8 +45,8 @@ def test_saga_page_shows_the_sample() -> None:
 
 @pytest.mark.slow
 def test_mesh_tests_of_the_pages_pass(tmp_path: Path) -> None:
-    for page in ("saga.md", "job-queue.md", "cron.md"):
-        for name, text in files_of(f"how-to/{page}").items():
+    for page in ("saga.md", "queues.md", "cron.md"):
+        for name, text in files_of(f"topics/{page}").items():
             (tmp_path / Path(name).name).write_text(text)
     shutil.copy(SAMPLES / "saga/orders.test.mpl", tmp_path)
     done = meshc(["test", ".", "-j", "1"], tmp_path, dict(os.environ))

@@ -38,7 +38,7 @@ def test_language_server_starts_in_the_project_root(tmp_path: Path) -> None:
         },
     )
     recipe = (
-        (ROOT / "docs/how-to/editors.md").read_text().partition("```lua\n")[2].partition("```")[0]
+        (ROOT / "docs/topics/editors.md").read_text().partition("```lua\n")[2].partition("```")[0]
     )
     (tmp_path / "init.lua").write_text(recipe.replace("/path/to/mesh", str(ROOT)))
     bin_ = Path(sys.executable).parent

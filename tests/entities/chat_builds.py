@@ -1,4 +1,4 @@
-"""Builds of `samples/chat` that change the type of a room's state, as the how-to on upgrades does.
+"""Builds of `samples/chat` that change the type of a room's state, as the page on upgrades does.
 
 The new state is a map of the messages, so each conversion rewrites the whole history.
 """

@@ -1,4 +1,4 @@
-"""The autoscaling example of docs/how-to/kubernetes.md, with a stand-in for KEDA.
+"""The autoscaling example of docs/topics/kubernetes.md, with a stand-in for KEDA.
 
 Prometheus and the Horizontal Pod Autoscaler are real. Like KEDA, the stand-in turns the example's
 `ScaledObject` into an autoscaler, and serves the result of its query as an external metric.
@@ -58,7 +58,7 @@ spec:
 
 
 def _example(name: str) -> Any:
-    (block,) = (block for block in BLOCKS[ROOT / "docs/how-to/kubernetes.md"] if block.name == name)
+    (block,) = (block for block in BLOCKS[ROOT / "docs/topics/kubernetes.md"] if block.name == name)
     return yaml.safe_load(block.text)
 
 

@@ -414,7 +414,7 @@ def test_card_that_has_timed_out_is_saved_after_a_reconnection(
 
 @pytest.mark.external
 def test_page_of_the_guide_shows_lines_and_users(browser: Browser, tmp_path: Path) -> None:
-    blocks = BLOCKS[ROOT / "docs/guide/08-watches-and-sharded-services.md"]
+    blocks = BLOCKS[ROOT / "docs/topics/watches.md"]
     write_files(tmp_path, {b.name: b.text.replace("8080", "0") for b in blocks if b.name})
     server = Program(tmp_path / "chat", MESH_STORE=f"sqlite:{tmp_path}/store.db")
     tab = browser.open(f"http://127.0.0.1:{port_of(server)}/?user=ann")

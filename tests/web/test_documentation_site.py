@@ -142,7 +142,7 @@ def test_table_of_contents_lists_each_heading_or_function_once(site: Path) -> No
         aside = (site / page).read_text(encoding="utf-8").partition("<aside>")[2]
         return re.findall(r'<a href="#[^"]+">([^<]+)', aside.partition("</aside>")[0])
 
-    assert "Call timeouts" in contents("how-to/processes.html")
+    assert "Call timeouts" in contents("topics/processes.html")
     assert contents("library/Service.html") == [
         "attempt",
         "key",
@@ -171,7 +171,7 @@ def test_search_finds_the_page_for_a_topic_or_a_name_first(site: Path) -> None:
         "actors": "guide/actors.html",
         "superv": "guide/services.html",
         "game room": "guide/",
-        "large payload": "how-to/",
+        "large payload": "topics/",
         "List.map": "library/List.html#List.map",
         "list.map": "library/List.html#List.map",
         "Process": "library/Process.html",
@@ -221,7 +221,7 @@ def test_table_of_contents_is_beside_the_text_or_collapsed_above_it(site: Path) 
 def test_common_topics_have_a_heading(site: Path) -> None:
     headings = [
         heading.lower()
-        for path in site.glob("how-to/*.html")
+        for path in site.glob("topics/*.html")
         for heading in re.findall(r"<h[1-3] id=[^>]*>(.*?)</h", path.read_text(encoding="utf-8"))
     ]
     assert [topic for topic in TOPICS if not any(topic.lower() in h for h in headings)] == []
@@ -245,7 +245,7 @@ def test_module_page_shows_only_the_public_api(site: Path) -> None:
 @pytest.mark.external
 def test_search_works_from_a_file_url(site: Path) -> None:
     with running_browser() as browser:
-        page = browser.open((site / "how-to" / "web.html").as_uri())
+        page = browser.open((site / "topics" / "web.html").as_uri())
         page.value("document.querySelector('header input').focus()")
         page.command("Input.insertText", text="xyzzy")
         page.wait("found.textContent.startsWith('No results')")
@@ -258,7 +258,7 @@ def test_search_works_from_a_file_url(site: Path) -> None:
             page.value(f"field.value = {topic!r}; show()")
             titles = page.value("[...found.querySelectorAll('strong')].map(e => e.textContent)")
             assert topic.lower() in " ".join(titles[:3]).lower()
-        assert page.value("found.querySelector('small').textContent").startswith("How-to guides")
+        assert page.value("found.querySelector('small').textContent").startswith("Topics")
 
 
 def test_compile_and_file_system_errors_are_reported(tmp_path: Path) -> None:

@@ -57,7 +57,7 @@ def test_ledger_has_at_most_35_lines() -> None:
 
 
 def test_page_shows_the_ledger() -> None:
-    blocks = {block.name: block.text for block in BLOCKS[ROOT / "docs/how-to/transactions.md"]}
+    blocks = {block.name: block.text for block in BLOCKS[ROOT / "docs/topics/transactions.md"]}
     for name in _FILES:
         header = (_LEDGER / name).read_text().removesuffix(blocks[f"ledger/{name}"])
         assert all(line.startswith("#") for line in header.splitlines() if line), name

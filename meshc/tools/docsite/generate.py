@@ -23,7 +23,7 @@ NAME: Final = "Mesh"
 # The title and the search weight of the section for each directory of documents.
 _SECTIONS: Final = {
     "guide": ("Guide", 1),
-    "how-to": ("How-to guides", 0.8),
+    "topics": ("Topics", 1),
     "reference": ("Reference", 0.55),
     "internals": ("Internals", 0),
     ".": ("About the project", 0.45),
@@ -102,7 +102,7 @@ def _read_documents() -> tuple[str, list[Section]]:
         paths = {*(source / directory).glob("*.md")} - {index}
         parts = {path: part for path, part in _listed(index).items() if path in paths}
         pages = [_document(path, urls) for path in (*parts, *sorted(paths - {*parts}))]
-        if directory in ("guide", "how-to"):
+        if directory in ("guide", "topics"):
             for page, part in zip(pages, parts.values(), strict=False):
                 page.part = part
         sections.append(Section(title, pages, weight))

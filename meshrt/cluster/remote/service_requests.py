@@ -229,7 +229,7 @@ def _missing(name: str) -> Failure:
     if node is not None and node.cluster.is_started:
         text += (
             ". A name disappears with its process or node. To register it again, see "
-            '"Keeping a named service available" in docs/how-to/clients.md'
+            '"Keeping a named service available" in docs/topics/clients.md'
         )
     else:
         text += " in this program, which is not connected to a cluster"

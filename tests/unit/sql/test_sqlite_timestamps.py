@@ -148,7 +148,7 @@ def test_time_in_a_string_is_text(pool: Any) -> None:
     ],
 )
 def test_documented_placeholder_matches_another_form(stored: str, placeholder: str) -> None:
-    assert f"`{placeholder}`" in (ROOT / "docs/how-to/databases.md").read_text()
+    assert f"`{placeholder}`" in (ROOT / "docs/topics/databases.md").read_text()
     database, time = SqlitePool(*SCHEMA).database, parameter(stored)
     insert = f"INSERT INTO t (at) VALUES ({placeholder}) RETURNING at"
     assert column(database, insert, time) == [stored]
@@ -199,6 +199,6 @@ def test_documented_update_converts_the_forms_of_earlier_releases() -> None:
     for _ in range(2):
         assert isinstance(database.execute(update, ()), Ok)
         assert column(database, "SELECT at FROM t ORDER BY id") == [new for _, new in cases]
-    blocks = BLOCKS[ROOT / "docs/how-to/databases.md"]
+    blocks = BLOCKS[ROOT / "docs/topics/databases.md"]
     (search,) = (b.text for b in blocks if b.text.startswith("SELECT at FROM t"))
     assert column(database, f"{search} ORDER BY id") == skipped

@@ -40,7 +40,7 @@ from tests.support.admin_replies import node_status, session_status
 from tests.support.environment import only_variables
 
 ROOT = Path(__file__).parents[4]
-HOW_TO = (ROOT / "docs/how-to/cluster.md").read_text()
+HOW_TO = (ROOT / "docs/topics/clusters.md").read_text()
 COMPATIBILITY = (ROOT / "docs/reference/compatibility.md").read_text()
 COMMANDS = (ROOT / "docs/reference/command-line.md").read_text()
 PROTOCOL = (ROOT / "docs/reference/cluster-protocol.md").read_text()
