@@ -26,9 +26,19 @@ except ImportError:
 MAGIC = b"mesh-py 3\n"
 DIGEST_BYTES = 20
 MAX_ENTRIES = 256
-"""The limit on the number of entries directly in the cache directory."""
+"""Entries of the compilation cache for whole programs.
+
+Limit (tools, entries): The oldest entries are removed, until half as many remain.
+
+These are the entries directly in the cache directory.
+"""
+
 MAX_BYTES = 256 << 20
-"""The limit on the total size of the programs, and on that of the modules."""
+"""The total size of the cached programs, and that of the cached modules.
+
+Limit (tools, bytes): The oldest entries are removed, until half of that size remains.
+"""
+
 NO_CODE = "__pycache__", "templates"
 
 _STARTED = time.time_ns()

@@ -21,6 +21,11 @@ from meshc.cache_directory import cache_directory
 from meshc.discovery import InputFile
 
 MAX_ENTRIES = 4096
+"""Entries of the compilation cache for single modules.
+
+Limit (tools, entries): The oldest entries are removed, until half as many remain.
+"""
+
 MAX_VARIANTS = 6
 
 

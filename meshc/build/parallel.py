@@ -26,7 +26,12 @@ MIN_SHARE_BYTES = 20_000
 """The least amount of source code that justifies an OS process."""
 
 MAX_PROCESSES = 8
-"""Beyond this number, the serial type check dominates and more forks only use memory."""
+"""CPU cores that compile the modules of one project. `MESH_CORES` can lower the number.
+
+Limit (tools, cores): The compiler leaves the other cores unused.
+
+Beyond this number, the serial type check dominates and more forks only use memory.
+"""
 
 TIMEOUT_SECONDS = 120.0
 """The longest wait for a fork, after this OS process has finished its own share of a round."""

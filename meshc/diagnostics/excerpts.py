@@ -12,7 +12,10 @@ from meshrt.system.redaction import hide_url_credentials
 from meshrt.system.terminal import cell_width, escape_controls, is_control
 
 MAX_LINE = 200
-"""The number of characters up to which a line is quoted whole."""
+"""The length of a source line that a diagnostic quotes whole.
+
+Limit (tools, characters): The diagnostic quotes only the relevant parts of the line.
+"""
 
 _CONTEXT = 40
 _TAB = 4

@@ -7,7 +7,12 @@ from dataclasses import replace
 from meshc.diagnostics.diagnostic import Diagnostic
 
 MAX_SHOWN = 100
-"""The limit for each severity, so that warnings cannot hide errors."""
+"""Errors that a command shows. Warnings and hints each have the same limit.
+
+Limit (tools, diagnostics): The command only counts the rest.
+
+Each severity has its own limit, so that warnings cannot hide errors.
+"""
 
 
 def limited(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:

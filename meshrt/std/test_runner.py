@@ -148,7 +148,10 @@ def _run(
 
 _BUSY = ("runnable", "starting", "ending", "computing")
 _SETTLE_TIMEOUT = 0.5
-"""Seconds to wait after a test for its remaining processes to exit or become idle."""
+"""The time after a test in which its remaining processes may exit or become idle.
+
+Limit (tools, seconds): The test runner kills them.
+"""
 
 
 def _run_body(

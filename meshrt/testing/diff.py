@@ -30,8 +30,18 @@ from meshrt.values.structural import OWN_EQUALITY
 __mesh_preemptible__ = True
 
 _SHORT = 40  # Values up to this length need no diff, unless they have field names or keys.
-_WIDTH = 100  # Longer values are truncated.
-_MAX_LINES = 100  # Longer diffs are truncated.
+_WIDTH = 100
+"""The length of one value in the diff of a failed assertion.
+
+Limit (tools, characters): The value is truncated.
+"""
+
+_MAX_LINES = 100
+"""The length of the diff of a failed assertion.
+
+Limit (tools, lines): The diff is truncated.
+"""
+
 _DEPTH = 30  # Values that are nested more deeply are shown on one line.
 _ALIGNED = 500  # Longer lists are compared by index instead of being aligned.
 

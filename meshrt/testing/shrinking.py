@@ -11,7 +11,13 @@ lazy from collections.abc import Callable, Sequence
 
 __mesh_preemptible__ = True
 
-_MAX_ATTEMPTS = 2000  # Shrinking almost always converges long before this limit.
+_MAX_ATTEMPTS = 2000
+"""Runs of a failed property in which `Test.property` shrinks its values.
+
+Limit (tools, runs): The test reports the simplest failing values that it has found so far.
+
+Shrinking almost always converges long before this limit.
+"""
 
 
 class Choices:

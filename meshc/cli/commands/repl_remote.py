@@ -17,6 +17,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.system.stdio import write_out
 
 _SECONDS = 10.0
+"""The wait of a remote REPL for each response of the node.
+
+Limit (tools, seconds): The REPL reports an error. An input may run longer, as long as the node
+responds.
+"""
 
 
 class RemoteEvaluator:

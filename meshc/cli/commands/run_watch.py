@@ -26,6 +26,11 @@ from meshrt.system.lifeline import kill_group_at_eof
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WORKFLOW_DRAIN_MS
 
 _CHECK_SECONDS: Final = 60.0
+"""The time in which `meshc run --watch` tries the Python imports of a new program.
+
+Limit (tools, seconds): The command reports the timeout, and the old program keeps running.
+"""
+
 _PROGRESS_SECONDS: Final = 3.0
 
 _SIGNALS: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)

@@ -9,7 +9,11 @@ from collections.abc import Mapping
 from meshc.tools.packages.contents import File, InvalidPackage, Limits
 
 MAX_BYTES = 50_000_000
-"""The limit on the size of an archive, both compressed and uncompressed."""
+"""The size of a package in a registry, both compressed and unpacked.
+
+Limit (tools, bytes): `meshc deps` and `meshc publish` reject the package.
+"""
+
 _MAX_HEADER_BYTES = 4096
 _MAX_GLOBAL_HEADERS = 16
 

@@ -11,9 +11,16 @@ from meshc import PACKAGES
 from meshc.confinement import writable
 
 MAX_ENTRIES = 20_000
-"""The limit on the number of files and directories in a package."""
+"""Files and directories in a package from Git or a registry.
+
+Limit (tools, entries): `meshc deps` and `meshc publish` reject the package.
+"""
+
 MAX_DEPTH = 64
-"""The limit on the number of components in a path."""
+"""The depth of a path in a package from Git or a registry.
+
+Limit (tools, levels): `meshc deps` and `meshc publish` reject the package.
+"""
 
 
 class InvalidPackage(Exception):

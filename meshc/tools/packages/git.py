@@ -28,7 +28,10 @@ from meshc.tools.packages.contents import (
 from meshc.tools.packages.programs import search_path
 
 MAX_BYTES = 250_000_000
-"""The limit on the total size of the files of a commit."""
+"""The total size of the files in the commit of a Git dependency.
+
+Limit (tools, bytes): `meshc deps` rejects the package.
+"""
 
 _MAX_LISTING_BYTES = MAX_ENTRIES * 1000
 _MAX_ERROR_BYTES = 4000

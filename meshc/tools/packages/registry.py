@@ -32,6 +32,10 @@ lazy from meshrt.web.client.trust import client_context
 SUMS = "SHA256SUMS"
 ARCHIVE = ".tar.gz"
 TIMEOUT_SECONDS = 30.0
+"""The wait for a package registry to accept a connection or to send more data.
+
+Limit (tools, seconds): `meshc deps` fails.
+"""
 
 
 def publish(directory: str, registry: str) -> str:

@@ -30,7 +30,10 @@ main()
 """
 
 TIMEOUT_SECONDS = 60.0
-"""The timeout of a query, because an import can hang."""
+"""The time to import and inspect Python packages, as `meshc check --python` does.
+
+Limit (tools, seconds): The command stops the import, and reports the timeout.
+"""
 
 
 class InspectionFailed(ProjectError):

@@ -28,7 +28,10 @@ STOPPED: Final = Reason("custom", "stopped")
 """The exit reason that aborts an input on Ctrl-C."""
 
 MAX_TEXT_LENGTH: Final = 20_000
-"""The maximum length of a printed value, in characters."""
+"""The length of a value that the REPL prints.
+
+Limit (tools, characters): The REPL truncates the value, and shows its full length.
+"""
 
 
 @dataclass(slots=True)

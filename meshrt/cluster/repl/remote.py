@@ -33,10 +33,25 @@ lazy from meshrt.system.stdio import Writer
 HEARTBEAT_SECONDS = 5.0
 """The interval of the client's heartbeats, and of the node's checks for them."""
 
-_MAX_SILENT_CHECKS = 6  # A session closes after 25 to 30 seconds of silence.
+_MAX_SILENT_CHECKS = 6
+"""Missed heartbeats of a remote REPL that is killed, suspended or disconnected.
+
+Limit (tools, heartbeats): The node closes the session after 25 to 30 s of silence, and stops its
+running input.
+"""
+
 _POLL_SECONDS = 5.0  # Seconds that a `result` request waits for the outcome (long polling).
-_IDLE = 600.0  # Idle timeout of a session, in seconds.
+_IDLE = 600.0
+"""The time without an input in a remote REPL session.
+
+Limit (tools, seconds): The node closes the session.
+"""
+
 _MAX_SESSIONS = 4
+"""Remote REPL sessions on one node.
+
+Limit (tools, sessions): The node refuses a further session.
+"""
 
 
 def pack_job(job: Job) -> bytes:

@@ -7,6 +7,10 @@ from contextlib import suppress
 from meshrt.system.atomic_files import overwrite
 
 MAX_ENTRIES = 2000
+"""The saved history of the REPL.
+
+Limit (tools, inputs): The oldest inputs are dropped.
+"""
 
 
 class History:
