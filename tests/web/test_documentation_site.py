@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from meshc.tools.docsite.manual import read_manual
 from tests.support import forking
 from tests.web.browser import running_browser
 
@@ -109,6 +110,33 @@ def test_every_link_resolves(site: Path) -> None:
         assert not anchor or anchor in places[site / target], title
 
 
+def test_every_link_has_a_target(site: Path) -> None:
+    for path in site.rglob("*.html"):
+        text = path.read_text(encoding="utf-8")
+        assert re.findall(r'<a(?![^>]* (?:href|id)=)[ >].{0,60}|src=""', text) == [], path
+        assert re.findall(r'title="([^"]+) in the repository"', text) == [], path
+
+
+def test_site_has_the_files_that_the_documents_link_to_and_no_others(site: Path) -> None:
+    samples = site / "repository/samples"
+    assert "<h1 id=" in (samples / "board/README.md.html").read_text(encoding="utf-8")
+    test = (site / "repository/tests/cluster/test_names.py.html").read_text(encoding="utf-8")
+    assert "def test_" in test
+    assert not (samples / "board/board.test.mpl.html").exists()
+
+
+def test_installed_documents_name_a_file_that_the_package_lacks(tmp_path: Path) -> None:
+    (tmp_path / "README.md").write_text(
+        "# Mesh\n\nSee [the *board*](../samples/board/README.md).\n"
+    )
+    manual = read_manual(tmp_path)
+    assert manual.linked == []
+    assert (
+        '<span title="samples/board/README.md in the repository">the <em>board</em></span>'
+        in manual.opening
+    )
+
+
 def test_changed_site_has_new_urls_for_its_scripts(site: Path, tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(PROGRAM.replace("What is sold", "A product"))
     assert write(tmp_path).returncode == 0
@@ -177,6 +205,19 @@ def test_search_finds_the_page_for_a_topic_or_a_name_first(site: Path) -> None:
         "Process": "library/Process.html",
         "Main.total": "project/Main.html#total",
         "E0014": "reference/errors.html#e0014",
+    }
+    for (query, url), results in zip(first.items(), search(site, *first), strict=True):
+        assert results[0].startswith(url), (query, results)
+
+
+@pytest.mark.external
+def test_search_finds_operators_and_the_topic_of_a_question(site: Path) -> None:
+    first = {
+        "|>": "guide/functions-pipes-patterns.html#pipes",
+        "?": "guide/errors.html#propagating",
+        "what does ? do": "guide/errors.html#propagating",
+        "how to write a watch": "topics/watches.html",
+        "How do I write a test?": "topics/testing.html",
     }
     for (query, url), results in zip(first.items(), search(site, *first), strict=True):
         assert results[0].startswith(url), (query, results)

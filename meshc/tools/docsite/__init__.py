@@ -1,5 +1,6 @@
 """The HTML documentation generator for `meshc doc --html`.
 
+manual          pages for the documents, and for the files that they link to
 library         pages for the standard library's modules
 project         pages for a project's modules, from their `##` comments
 highlight       syntax highlighting of Mesh code

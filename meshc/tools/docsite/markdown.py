@@ -8,6 +8,7 @@ from itertools import cycle
 from typing import Any, NamedTuple
 
 from markdown_it import MarkdownIt
+from markdown_it.token import Token
 
 from meshc.tools.docsite.highlight import code_figure
 
@@ -58,25 +59,39 @@ def render_markdown(text: str, link: Callable[[str], str], *, html: bool = False
             headings[-1].body.append(token.content)
         elif token.type == "inline":
             if headings and tokens[at - 1].type != "heading_open":
-                headings[-1].body.append(_plain(token))
-            for child in token.children or ():
-                for name in ("href", "src"):
-                    target = child.attrGet(name)
-                    if isinstance(target, str) and not (url := link(target)):
-                        del child.attrs[name]
-                    elif isinstance(target, str):
-                        child.attrSet(name, url)
+                headings[-1].body.append(_plain(token, code_quote="`"))
+            _map_links(token, link)
     markdown.add_render_rule("fence", _fence)
     markdown.add_render_rule("table_open", _table_open)
     markdown.add_render_rule("table_close", lambda *_: "</table></div>\n")
     return Text(markdown.renderer.render(tokens, markdown.options, {}), headings)
 
 
-def _plain(token: Any) -> str:
-    return "".join(
-        " " if child.type in ("softbreak", "hardbreak") else child.content
-        for child in token.children or ()
-    )
+def _map_links(token: Token, link: Callable[[str], str]) -> None:
+    """Replace the targets in a paragraph. A link without a URL becomes text that names its file."""
+    tag = "a"
+    for child in token.children or ():
+        if child.type == "image":
+            child.attrSet("src", link(str(child.attrs["src"])))
+        elif child.type == "link_open":
+            target = str(child.attrs.pop("href"))
+            if url := link(target):
+                child.attrSet("href", url)
+            else:
+                child.attrSet("title", f"{target.lstrip('./')} in the repository")
+            child.tag = tag = "a" if url else "span"
+        elif child.type == "link_close":
+            child.tag = tag
+
+
+def _plain(token: Token, code_quote: str = "") -> str:
+    """Return a paragraph's text without markup, and with `code_quote` around its inline code."""
+    parts = []
+    for child in token.children or ():
+        quote = code_quote if child.type == "code_inline" else ""
+        text = " " if child.type in ("softbreak", "hardbreak") else child.content
+        parts.append(f"{quote}{text}{quote}")
+    return "".join(parts)
 
 
 def _stack_if_wordy(tokens: Any, start: int) -> None:

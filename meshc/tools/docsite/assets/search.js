@@ -11,6 +11,10 @@ const MAX_RESULTS = 12;
 const MAX_OF_ONE_PAGE = 3;
 const MAX_WITHOUT_WEIGHT = 3;
 const WORD = /[\p{L}\p{N}]+/gu;
+// An operator, such as `|>`. It stands alone, since the `?` after the last word of a question is none.
+const OPERATOR = /(?<=^|\s)(?:[^\p{L}\p{N}\s]+|\|\d+>)(?=\s|$)/gu;
+// The start of a question, with a verb that says nothing about its topic.
+const ASKING = /^how (?:to|(?:do|can) (?:i|you)) (write|use|make|create|define|declare|add|do|get|set up)\b/i;
 
 const stems = new Map();
 
@@ -35,15 +39,25 @@ function terms(text) {
   return (telling.length ? telling : words).map(stem);
 }
 
+function operators(text) {
+  return text.replaceAll("`", " ").match(OPERATOR) ?? [];
+}
+
+// Returns the operators that a text mentions as inline code. Its examples merely use them.
+function explained(text) {
+  return (text.match(/`[^`]+`/g) ?? []).flatMap(operators);
+}
+
 let prepared;
 
 // Returns the rows as objects. Their terms are joined with spaces, so that a phrase is a substring.
 function rows() {
-  const joined = (text) => ` ${terms(text).join(" ")} `;
+  const joined = (text, symbols = []) => ` ${[...terms(text), ...symbols].join(" ")} `;
   if (prepared) return prepared;
   prepared = INDEX.map(([title, url, text, page, section, weight]) => ({
     title, url, text, page, section, weight,
-    inTitle: joined(title), inPage: joined(page), inText: joined(text), inSections: "",
+    inTitle: joined(title, operators(title)), inPage: joined(page),
+    inText: joined(text, explained(text)), inSections: "",
   }));
   // The row of a whole page precedes those of its headings.
   let top;
@@ -96,7 +110,10 @@ function search(query) {
   query = query.trim();
   const all = rows();
   const having = (needle) => all.filter((row) => row.inTitle.includes(needle) || row.inText.includes(needle)).length;
-  const needles = terms(query).map((term) => {
+  const topic = query.replace(ASKING, "").trim() || query;
+  const symbols = operators(topic);
+  const words = terms(topic).filter((term) => !symbols.length || !STOP_WORDS.has(term));
+  const needles = [...words, ...symbols].map((term) => {
     // A long word is also a prefix, and so is one that hardly occurs and may be incomplete.
     const isPrefix = term.length > 5 || having(` ${term} `) * 10 <= having(` ${term}`);
     const needle = isPrefix ? ` ${term}` : ` ${term} `;
@@ -128,9 +145,10 @@ function search(query) {
 
 // Returns the part of a text that has the most terms of the query. Odd items are the matches.
 function excerpt(text, query) {
-  const wanted = new Set(terms(query));
+  const wanted = new Set([...terms(query), ...operators(query)]);
   const term = (match) => stem(match[0].toLowerCase());
-  const hits = [...text.matchAll(WORD)].filter((match) => wanted.has(term(match)));
+  const hits = [...text.matchAll(new RegExp(`${WORD.source}|${OPERATOR.source}`, "gu"))]
+    .filter((match) => wanted.has(term(match)));
   const from = (start, length) => hits.filter(({ index }) => index >= start && index < start + length);
   const variety = (start) => new Set(from(start, 80).map(term)).size;
   const best = hits.reduce((at, { index }) => (variety(index) > variety(at) ? index : at), 0);
