@@ -32,8 +32,7 @@ Codes = Mapping[str, CodeType]
 class Pair:
     """The compiled Mesh and Python versions of a program.
 
-    Each has a module `mesh.main` whose `run(size)` returns the same result. If Ints might overflow
-    64 bits, the Python version may also define `run_wrapping`, which wraps them as Mesh does.
+    Each has a module `mesh.main` whose `run(size)` returns the same result.
     """
 
     name: str
@@ -60,10 +59,10 @@ def load(folder: Path, name: str) -> Pair:
     return Pair(name, mesh, {"mesh.main": by_hand})
 
 
-def functions(codes: Codes) -> list[Run]:
-    """Load a program and return its `run`, and its `run_wrapping` if defined."""
-    module = main_module(codes)
-    return [found for name in ("run", "run_wrapping") if (found := getattr(module, name, None))]
+def run_of(codes: Codes) -> Run:
+    """Load a program and return its `run`."""
+    run: Run = main_module(codes).run
+    return run
 
 
 def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
@@ -95,15 +94,13 @@ class Times:
     mesh: float
     python: float
     ratio: float
-    wrapping_ratio: float | None = None
     spread: tuple[float, float] | None = None
     """The minimum and maximum ratio."""
 
 
 def compare(pair: Pair, size: int, rounds: int) -> Times:
-    """Check that all versions return the same result, then time them alternately."""
-    sides = [(run, True) for run in functions(pair.mesh)]
-    sides += [(run, False) for run in functions(pair.python)]
+    """Check that both versions return the same result, then time them alternately."""
+    sides = [(run_of(pair.mesh), True), (run_of(pair.python), False)]
     assert len({run(size) for run, _ in sides}) == 1, pair.name
     return medians([partial(seconds, run, size, of_mesh=is_) for run, is_ in sides], rounds)
 
@@ -117,20 +114,17 @@ def compare_first_calls(pair: Pair, size: int, rounds: int) -> Times:
 def medians(sides: list[Callable[[], float]], rounds: int) -> Times:
     """Call each timer once per round, reversing the order every round, and return the medians.
 
-    `sides` lists Mesh first, followed by the baselines.
+    `sides` has the timer of Mesh, and that of the baseline.
     """
     times: list[list[float]] = []
     for number in range(rounds):
         order = range(len(sides)) if number % 2 else reversed(range(len(sides)))
         taken = {at: sides[at]() for at in order}
         times.append([taken[at] for at in range(len(sides))])
-    ratios = [
-        median(round_[0] / max(round_[at], 1e-9) for round_ in times) for at in range(1, len(sides))
-    ]
     found = [round_[0] / max(round_[1], 1e-9) for round_ in times]
     return Times(
         median(t[0] for t in times),
         median(t[1] for t in times),
-        *ratios,
+        median(found),
         spread=(min(found), max(found)),
     )

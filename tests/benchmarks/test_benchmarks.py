@@ -1,16 +1,14 @@
-"""Smoke tests for the `local`, `collections` and `code` benchmarks, with tiny workloads."""
+"""Smoke tests for the `local` benchmark, with tiny workloads."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 import pytest
 
-from scripts.benchmarks import code, collections, local
+from scripts.benchmarks import local
 from scripts.benchmarks.mesh_actors import PROGRAMS
-from scripts.benchmarks.pairs import compare, compare_first_calls, load
 from scripts.benchmarks.peers import PEERS, Peer
 from scripts.benchmarks.workloads import WORKLOADS, distribution
-from tests.support.tiers import sampled
 
 SIZES = {"idle": 500, "latency": 20}
 
@@ -115,47 +113,3 @@ def test_command_prints_help_and_rejects_zero_rounds(capsys: pytest.CaptureFixtu
     with pytest.raises(SystemExit) as ended:
         local.main(["--rounds", "0"])
     assert ended.value.code == 2
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("task", sampled(collections.TASKS, 5), ids=lambda task: task.title)
-def test_collections_task_produces_positive_results(task: collections.Task) -> None:
-    outcome = collections.compare(task, collections.load(), 20, 1)
-    assert outcome.mesh > 0 and outcome.python > 0 and outcome.ratio > 0
-    assert collections.row(task, outcome).startswith(task.title)
-
-
-@pytest.mark.slow
-def test_different_collections_are_detected() -> None:
-    assert not collections.same(collections.load()["append"](3), [0, 1])
-    assert not collections.same(collections.load()["put"](2), {1: 1, 0: 0})
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", sampled(code.SIZES, 10))
-def test_code_program_produces_positive_results(name: str) -> None:
-    pair = load(code.PROGRAMS, name)
-    size = code.SIZES[name][1]
-    many, first = compare(pair, size, 1), compare_first_calls(pair, size, 1)
-    assert min(many.mesh, many.python, first.mesh, first.python) > 0
-    assert (many.wrapping_ratio is None) == (
-        "run_wrapping" not in pair.python["mesh.main"].co_names
-    )
-
-
-def test_every_code_program_has_a_size() -> None:
-    assert {path.stem for path in code.PROGRAMS.glob("*.mpl")} == set(code.SIZES)
-
-
-def test_programs_with_different_results_are_detected() -> None:
-    pair = load(code.PROGRAMS, "fib")
-    with pytest.raises(AssertionError, match="fib"):
-        compare(replace(pair, python=load(code.PROGRAMS, "loops").python), 5, 1)
-
-
-@pytest.mark.slow
-def test_code_benchmark_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
-    assert code.main(["--quick", "--rounds", "1", "strings"]) == 0
-    shown = capsys.readouterr().out.splitlines()
-    assert "first call" in shown[1]
-    assert len(shown[-1].split()) == 7

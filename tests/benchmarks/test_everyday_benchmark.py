@@ -1,6 +1,7 @@
 """Tests for `./scripts/bench everyday` and its programs."""
 
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -14,6 +15,13 @@ from scripts.benchmarks.pairs import Times, compare, load
 def test_mesh_and_python_versions_return_the_same_result(name: str) -> None:
     times = compare(load(everyday.FOLDER, name), everyday.PROGRAMS[name].quick, 1)
     assert min(times.mesh, times.python) > 0
+
+
+@pytest.mark.slow
+def test_programs_with_different_results_are_detected() -> None:
+    one, other = (load(everyday.FOLDER, name) for name in list(everyday.PROGRAMS)[:2])
+    with pytest.raises(AssertionError, match=one.name):
+        compare(replace(one, python=other.python), everyday.PROGRAMS[one.name].quick, 1)
 
 
 def test_every_program_has_a_size() -> None:

@@ -33,9 +33,9 @@ from scripts.benchmarks.pairs import (
     compare,
     compare_first_calls,
     compiled,
-    functions,
     load,
     medians,
+    run_of,
     seconds,
     source_of,
 )
@@ -91,7 +91,7 @@ def compare_with_one_module(name: str, size: int, rounds: int) -> Times:
     with tempfile.TemporaryDirectory() as folder:
         single = Path(folder, "main.mpl")
         single.write_text(merged(FOLDER / name))
-        runs = [functions(compiled(source))[0] for source in (FOLDER / name, single)]
+        runs = [run_of(compiled(source)) for source in (FOLDER / name, single)]
     assert len({run(size) for run in runs}) == 1, name
     return medians([partial(seconds, run, size, of_mesh=True) for run in runs], rounds)
 

@@ -13,7 +13,7 @@ import pytest
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from scripts.benchmarks.pairs import functions
+from scripts.benchmarks.pairs import run_of
 
 FOLDER = Path(__file__).parent
 NAMES = sorted(path.stem for path in FOLDER.glob("*.mpl"))
@@ -29,7 +29,7 @@ def expectations() -> dict[str, Any]:
 def test_program_returns_the_expected_result(name: str) -> None:
     expected = expectations()[name]
     program, _ = compile_program(discover(str(FOLDER / f"{name}.mpl")))
-    (run,) = functions(program.codes)
+    run = run_of(program.codes)
     assert run(expected["size"]) == expected["result"]
 
 
