@@ -62,16 +62,24 @@ class Membership(NamedTuple):
 Text = tuple[str | BoundParameters | ByDialect | Membership, ...]
 
 MAX_LISTED: Final = 10_000
-"""The number of parameters up to which a `Membership` has a placeholder for each value.
+"""The parameters of a statement in which `Query.where_in`, `Query.where_not_in` and `Repo.preload`
+write a placeholder for each value.
 
-A statement can have 65,535 parameters in PostgreSQL and 32,766 in SQLite, which may need two for a
-value (`meshrt.sql.sqlite.parameter_types`).
+Limit (databases, parameters): They pass the values as one list. That fails for a PostgreSQL column
+that is itself an array.
+
+This applies to each `Membership`. A statement can have 65,535 parameters in PostgreSQL and 32,766
+in SQLite, which may need two for a value (`meshrt.sql.sqlite.parameter_types`).
 """
 
 EVERYTHING: Final[Text] = ("*",)
 
 LONGEST_NAME: Final = 63
-"""The maximum length of a PostgreSQL identifier in bytes. Longer ones are silently truncated."""
+"""The length of the name of a PostgreSQL table, column, index or channel.
+
+Limit (databases, bytes): PostgreSQL silently truncates the name, and `Pg.listen` returns `Err`. The
+default name of an index is shortened with a hash.
+"""
 
 
 def identifier(name: str) -> str:

@@ -35,9 +35,14 @@ type Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 # The lazy imports of this module, for `meshrt.cluster.node.preload`.
 __mesh_preload__ = ("meshrt.sql.pool_transaction",)
 
-# Seconds of idle time after which a connection gets a health check before use. A close by the
-# server is detected anyway, but a connection that a router has silently dropped is not.
 _HEALTH_CHECK_AFTER: Final = 5.0
+"""The idle time after which a pool checks a connection before using it.
+
+Limit (databases, seconds): The pool replaces a connection that the network has dropped.
+
+A close by the server is detected anyway, but a connection that a router has silently dropped is
+not.
+"""
 
 # A replacement is opened once a health check has taken this many seconds, or this share of the
 # time that the caller has left. Connecting takes several round trips, so it gets the larger share.

@@ -24,8 +24,14 @@ lazy from meshrt.system import log
 # Any statement can follow a comment.
 _MAY_BEGIN: Final = re.compile(r"[\s;]*(?:begin|start|savepoint|--|/\*)", re.IGNORECASE)
 
-# This is also the time for which SQLite waits for the transaction of another connection.
 _WAIT_SECONDS: Final = 5.0
+"""The wait for another process's transaction on a shared connection of `Pg.connect` or
+`Sqlite.open`.
+
+Limit (databases, seconds): The statement returns `Err`.
+
+This is also the time for which SQLite waits for the transaction of another connection.
+"""
 
 _BUSY: Final = Err(
     "the connection is in a transaction of another process, which has not finished in 5 seconds. "

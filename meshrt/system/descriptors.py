@@ -9,6 +9,11 @@ _EXHAUSTED = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM}
 
 # The maximum number of file descriptors that servers leave for the rest of the program.
 _MAX_RESERVE = 1024
+"""The file descriptors that servers leave for other uses, or a quarter of `ulimit -n` if that is
+less.
+
+Limit (web, descriptors): New clients wait until a connection closes, and the server logs a warning.
+"""
 
 
 def is_exhausted(error: BaseException) -> bool:

@@ -38,10 +38,17 @@ _LINGER_BYTES: Final = 64 << 20
 _MAX_LINGER: Final = 60.0
 
 STALLED: Final = 60.0
-"""The write timeout: seconds for which a client may leave pending output unread."""
+"""The time for which an HTTP client or a TCP peer may neither read its pending output nor upload.
+
+Limit (web, seconds): Mesh resets the connection, and the output is lost.
+"""
 
 UNSENT: Final = 16 << 20
-"""The hard limit on buffered output when the sender does not wait, in bytes."""
+"""The output that waits for the peer of a WebSocket or a TCP socket.
+
+Limit (web, bytes): The next `send` resets the connection, and the output is lost. With TCP, call
+`Tcp.flush` between the parts.
+"""
 
 BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
 """Hooks that see the data of each `send`, even on a closed connection."""

@@ -13,7 +13,13 @@ from math import inf
 from typing import Any, Final, NamedTuple
 
 MIN_INPUT_RATE: Final = 500
-"""The bytes per second from which input excuses a peer that is late with something else."""
+"""The minimum rate of an upload that extends a timeout, on Linux.
+
+Limit (web, bytes per second): A slower upload does not count as progress, so the request or the
+socket times out.
+
+Heartbeats thus do not keep a peer that never reads. Any input still answers a ping.
+"""
 
 # The fields of `Traffic` in Linux's `struct tcp_info`.
 _TCP_INFO: Final = struct.Struct("=44xI4xII60xQQ8xI")

@@ -53,19 +53,37 @@ from meshrt.values.frame import Binary, Close, Text
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 WINDOW: Final = 32
-"""The number of unread frames of one socket at which it stops reading.
+"""The number of frames of a WebSocket or a TCP socket that its owner has not read.
+
+Limit (web, frames): The socket stops reading until the owner catches up.
 
 A frame that is handed to a waiting owner counts as read. If it is skipped, there can be one more.
 """
 
 WINDOW_BYTES: Final = 16 << 20
-"""The memory of unread frames at which a socket stops reading. A character takes up to 4 bytes."""
+"""The memory of the frames of a WebSocket or a TCP socket that its owner has not read.
+
+Limit (web, bytes): The socket stops reading until the owner catches up.
+
+A character takes up to 4 bytes.
+"""
 
 GRACE: Final = 5.0
-"""The seconds that an owner has after it has read `Close`."""
+"""The time for which an owner that was spawned for a connection may run after reading its last
+socket's `Close`.
+
+Limit (web, seconds): The server stops the owner. A TCP client's owner has the same time to start a
+reply.
+"""
 
 PATIENCE: Final = 60.0
-"""The seconds for which an owner with work left may be inactive, except in a shutdown."""
+"""The time for which an owner may be inactive after the input has closed, while it has unread
+frames or can still reply.
+
+Limit (tcp, seconds): The socket closes, and unread input is lost. This also applies to a WebSocket.
+
+It does not apply in a shutdown.
+"""
 
 NORMAL_CLOSURE: Final = 1000
 INTERNAL_ERROR: Final = 1011

@@ -18,7 +18,10 @@ from meshrt.values.panic import StartupFailure
 lazy from meshrt.process.sockets.renewal import Renewable
 
 HANDSHAKE: Final = 10.0
-"""The TLS handshake timeout, in seconds."""
+"""The time for a client's TLS handshake with an HTTP, WebSocket or TCP server.
+
+Limit (web, seconds): The server closes the connection.
+"""
 
 HALF_CLOSE: Final[int] = getattr(ssl, "OP_IGNORE_UNEXPECTED_EOF", 0)
 """The option with which OpenSSL 3 can still send after an EOF without `close_notify`."""

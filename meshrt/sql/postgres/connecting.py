@@ -26,8 +26,12 @@ from meshrt.system.forking import closing_on_fork
 
 Options = dict[str, str]
 
-# The timeout for each address if `connect_timeout` is not set, in seconds.
 _DEFAULT_TIMEOUT: Final = 10
+"""The time to connect to each address of a PostgreSQL server.
+
+Limit (databases, seconds): The attempt fails. The option `connect_timeout` of the connection string
+changes the limit.
+"""
 
 _SYSTEM_ERRORS: Final = {os.strerror(number): number for number in errno.errorcode}
 _TIMED_OUT: Final = os.strerror(errno.ETIMEDOUT)

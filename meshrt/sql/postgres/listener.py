@@ -14,10 +14,17 @@ from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.sql.postgres.session import PostgresSession
 
-# The milliseconds without a notification after which the listener tests its connection.
 _HEARTBEAT_MS: Final = 15_000
-# The timeout for that test, in seconds.
+"""The time for which the connection of `Pg.listen` may be silent.
+
+Limit (databases, milliseconds): The listener checks the connection.
+"""
+
 _HEARTBEAT_TIMEOUT: Final = 15.0
+"""The time for the server to answer the check of `Pg.listen`.
+
+Limit (databases, seconds): The receiver gets an `Err`, and the subscription stops.
+"""
 
 # Poll for the test notification every 10 ms, for up to 5 seconds.
 _PROBE_POLLS: Final = 500

@@ -32,9 +32,14 @@ from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import NULL, Blob, Typed
 
-# Timeouts in seconds: for a read during a statement, for a read after a cancellation, and for
-# sending the cancel request.
 _READ_TIMEOUT: Final = 30.0
+"""The time for which a PostgreSQL server may send nothing during a statement.
+
+Limit (databases, seconds): The statement returns `Err`, although it may have run. Migrations have
+no such limit.
+"""
+
+# Timeouts in seconds: for a read after a cancellation, and for sending the cancel request.
 _DRAIN_TIMEOUT: Final = 10.0
 _CANCEL_TIMEOUT: Final = 3.0
 

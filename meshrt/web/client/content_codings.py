@@ -16,8 +16,13 @@ _SUPPORTED: Final = frozenset({"gzip", "x-gzip", "deflate"})
 # Browsers ignore other labels, such as `identity`, `none` and `utf-8`, and servers rely on that.
 _UNSUPPORTED: Final = frozenset({"br", "zstd", "compress", "x-compress", "dcb", "dcz"})
 
-# Each layer multiplies the work that a server can cause with one byte by 1,000.
 _MAX_LAYERS: Final = 2
+"""The number of times that a response to the HTTP client may be compressed.
+
+Limit (web, content codings): The result is an `Err`.
+
+Each layer multiplies the work that a server can cause with one byte by 1,000.
+"""
 
 # Bytes of input in one step. They expand to about 4 MiB at most.
 _STEP: Final = 4096

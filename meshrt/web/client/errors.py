@@ -22,10 +22,18 @@ INVALID_PROXY = (
 
 
 MAX_URL = 65536
-"""The maximum length of a URL, in characters."""
+"""The length of a URL in the HTTP and WebSocket clients.
+
+Limit (web, characters): The result is an `Err`.
+"""
 
 MAX_HOST = 255
-"""The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node."""
+"""The length of a host name in `Ws.connect` and `Tcp.connect`.
+
+Limit (tcp, characters): The result is an `Err`.
+
+This is the longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node.
+"""
 
 
 def out_of_range(subject: str, value: int, first: int, last: int) -> str | None:

@@ -14,7 +14,10 @@ from typing import Any, Final
 from h11 import LocalProtocolError, _readers
 
 MAX_HEADER_LINES: Final = 1000
-"""The maximum number of lines in the header section or the trailer section of a response."""
+"""The number of header lines, or of trailer lines, in a response to the HTTP client.
+
+Limit (web, lines): The result is an `Err`.
+"""
 
 _FORBIDDEN: Final = re.compile(rb"[\0\n\v\f\r]")
 

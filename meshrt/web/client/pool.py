@@ -27,15 +27,20 @@ from meshrt.web.client.trailing_bytes import CheckedBody
 from meshrt.web.client.trust import client_context
 
 KEEP_ALIVE: Final = 2.0
-"""The seconds for which an idle connection may be reused.
+"""The idle time after which the HTTP client does not reuse a connection.
+
+Limit (web, seconds): The next request opens a new connection.
 
 A request fails if the server closes the connection at the same moment, and it is not safe to retry.
 The value is therefore below the default of `MESH_HTTP_DRAIN_MS`, and below the keep-alive timeout
 of most servers.
 """
 
-# The maximum number of idle connections in a pool that the program creates.
 _MAX_IDLE: Final = 100
+"""The number of idle connections that an `Http.client` keeps for each scheme and proxy.
+
+Limit (web, connections): Further ones are closed. The number of active connections is unlimited.
+"""
 
 TRANSPORT_ERRORS: Final = (
     httpcore2.NetworkError,

@@ -12,12 +12,25 @@ from urllib.parse import quote
 from meshrt.web.client.errors import MAX_URL, RequestError, out_of_range
 
 DEFAULT_TIMEOUT: Final = 30_000
-"""The default request timeout, in milliseconds."""
+"""The time for a request of the HTTP client, with its redirects and its body.
+
+Limit (web, milliseconds): The result is an `Err` that starts with `TIMEOUT: `. `Http.timeout`
+changes the limit.
+"""
 
 MAX_BODY: Final = 64 << 20
-"""The maximum decompressed size of a body that is read into memory, in bytes."""
+"""The decompressed size of a response body that the HTTP client reads into memory.
+
+Limit (web, bytes): The result is an `Err`. `Http.max_response_bytes` lowers the limit. Streams and
+downloads have none by default.
+"""
 
 _DEFAULT_REDIRECTS: Final = 10
+"""The number of redirects that the HTTP client follows.
+
+Limit (web, redirects): The result is an `Err`. `Http.max_redirects` changes the limit, up to 20.
+"""
+
 _MAX_REDIRECTS: Final = 20
 
 _STAGES: Final = ("resolve", "connect", "send", "first_byte", "body")
@@ -26,8 +39,14 @@ _MAX_STAGE_TIMEOUT: Final = 120_000
 # Handles start at a large value, so that an unrelated Int is unlikely to be a valid handle.
 NUMBERS: Final = count(1 << 32)
 
-# The memory budget for requests that have been sent, and the overhead of each request, in bytes.
 _MAX_SENT_BYTES: Final = 32 << 20
+"""The memory of the requests of `Http.build` that have been sent and can be sent again.
+
+Limit (web, bytes): Sending the oldest one again returns `Err("invalid request handle")`. Build a
+new request for each attempt.
+"""
+
+# The memory of a request apart from its URL, headers and body, in bytes.
 _OVERHEAD: Final = 1000
 
 

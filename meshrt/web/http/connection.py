@@ -34,9 +34,12 @@ lazy from meshrt.process.sockets.reactor import Reactor
 lazy from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0
-"""The idle timeout before the first byte, and near the connection limit, in seconds.
+"""The idle time of an HTTP connection before its first byte, or while 90 % of the connection limit
+is in use.
 
-Otherwise `MESH_HTTP_IDLE_MS` applies. A long timeout thus does not keep new clients waiting.
+Limit (web, seconds): The server closes the connection. At other times, `MESH_HTTP_IDLE_MS` applies.
+
+A long timeout thus does not keep new clients waiting.
 """
 
 # The share of the connection limit from which `IDLE` applies, and the seconds between two checks.
@@ -44,9 +47,12 @@ _CROWDED: Final = 0.9
 _CROWD_INTERVAL: Final = 5.0
 
 REQUEST_TIMEOUT: Final = 60.0
-"""The timeout for receiving a complete head, and again for the body, in seconds.
+"""The time to receive the headers of an HTTP request, and again its body.
 
-It starts with the first byte. Only a body that arrives at `MIN_INPUT_RATE` extends it.
+Limit (web, seconds): The server responds with 408. A body gets more time while it arrives at the
+minimum rate.
+
+The time starts with the first byte. The rate is `MIN_INPUT_RATE`.
 """
 
 # The seconds after EOF in which a streamed response must write. Otherwise EOF is a disconnect.

@@ -10,8 +10,11 @@ from urllib.parse import quote, unquote
 from meshrt.values import Panic
 from meshrt.web.http.request_parser import TOKEN, valid_text
 
-# Browsers silently drop a cookie whose name and value are longer, in bytes.
 _LARGEST: Final = 4096
+"""The size of the name and the encoded value of a cookie.
+
+Limit (web, bytes): `HTTP.set_cookie` panics, because browsers silently drop a larger cookie.
+"""
 
 _FLAG: Final = ("true|false", '"true" or "false"')
 

@@ -13,8 +13,14 @@ lazy from io import FileIO
 
 from meshrt.process.core.run_state import per_run
 
-# Hashing a larger file would delay its first response too much. In bytes.
 _MAX_HASHED_SIZE: Final = 64 << 20
+"""The size of a static file whose `ETag` is a hash of its content.
+
+Limit (web, bytes): The tag of a larger file depends on its inode and times, so it differs between
+machines.
+
+Hashing a larger file would delay its first response too much.
+"""
 
 # The coarsest resolution of file times, in seconds. A further write within it may not change them.
 _RESOLUTION: Final = 2.0

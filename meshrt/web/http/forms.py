@@ -22,7 +22,22 @@ from meshrt.web.http.request_parser import BODY, HEAD, BadRequest, Request, vali
 lazy from meshrt.process.core.process import Process
 
 PARTS: Final = 10_000
-"""The maximum number of fields and files in a form."""
+"""The number of fields and files in a form.
+
+Limit (web, parts): The handler stops, and the server responds with 413.
+"""
+
+_PART_HEADERS: Final = 8
+"""The number of headers of one part of a multipart form.
+
+Limit (web, headers): The handler stops, and the server responds with 413.
+"""
+
+_PART_HEADER_BYTES: Final = 4096 + 128
+"""The size of one header of a part of a multipart form.
+
+Limit (web, bytes): The handler stops, and the server responds with 413.
+"""
 
 # The number of bytes to parse before yielding to other processes. This takes a few ms at worst.
 _WINDOW: Final = 4 << 10
@@ -103,7 +118,9 @@ class _Multipart:
 
     def __init__(self, boundary: str) -> None:
         self.parts: list[FormPart] = []
-        self._parser = PushMultipartParser(boundary)
+        self._parser = PushMultipartParser(
+            boundary, max_header_size=_PART_HEADER_BYTES, max_header_count=_PART_HEADERS
+        )
         self._segment: Any = None
         self._body = BytesIO()
 

@@ -11,8 +11,13 @@ from urllib.parse import quote
 
 from meshrt.web.http.request_parser import BadRequest, Request
 
-# The limits of the two parts in characters. Their sum is well below the 512 bytes of an id.
 _MAX_KEY: Final = 255
+"""The length of the header `Idempotency-Key`.
+
+Limit (web, characters): `HTTP.idempotency_key` stops the handler, and the server responds with 400.
+"""
+
+# With the key, this many characters stay well below the 512 bytes of an id.
 _MAX_USER: Final = 128
 
 # A string of RFC 9651, section 3.3.3, which the draft prescribes. Most clients omit the quotes.

@@ -26,20 +26,33 @@ from meshrt.values import Panic
 from meshrt.values.byte_order_mark import without_mark
 
 HEAD: Final = 8192
-"""The maximum size of the request line and the header fields without cookies, in bytes."""
+"""The size of the request line and the headers of an HTTP request, without cookies.
+
+Limit (web, bytes): The server responds with 431, or with 414 if the request line alone is too long.
+"""
 
 HEAD_WITH_COOKIES: Final = 768 << 10
-"""The maximum size of a whole head, in bytes.
+"""The size of the request line and the headers of an HTTP request, with cookies.
 
-A browser keeps up to 180 cookies of 4,096 bytes for a site. If the server rejected some of them,
-the user could not even reach the route that deletes them.
+Limit (web, bytes): The server responds with 431. The limit fits all 180 cookies that a browser
+keeps for a site.
+
+If the server rejected some of the cookies, the user could not even reach the route that deletes
+them.
 """
 
 FIELDS: Final = 100
-"""The maximum number of header fields. All `Cookie` fields count as one."""
+"""The number of headers of an HTTP request. All `Cookie` headers count as one.
+
+Limit (web, headers): The server responds with 431.
+"""
 
 BODY: Final = 16 << 20
-"""The maximum size of a request body, in bytes."""
+"""The size of the body of an HTTP request.
+
+Limit (web, bytes): The server responds with 413. A route of `HTTP.on_upload` has its own limit,
+except for the text of `Request.form`.
+"""
 
 CHUNKED: Final = -1
 """The `length` of a body with chunked transfer coding."""

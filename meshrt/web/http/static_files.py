@@ -35,9 +35,14 @@ _CHUNK_SIZE: Final = 1 << 18
 # Without O_NONBLOCK, opening a named pipe that has no writer would block.
 _READ: Final = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0)
 
-# The media types that are compressed, and the maximum size of a file to compress, in bytes.
+# The media types that are compressed.
 TEXTS: Final = ("text/", "application/json", "image/svg+xml")
+
 _MAX_COMPRESSED_SIZE: Final = 4 << 20
+"""The size of a file that `HTTP.compress` compresses.
+
+Limit (web, bytes): The server sends a larger file uncompressed.
+"""
 
 # The header fields that do not apply to a response without the file.
 _FILE_FIELDS: Final = ("content-type", "content-disposition", "content-encoding")

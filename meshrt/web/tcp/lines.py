@@ -3,7 +3,11 @@
 from typing import Final
 
 MAX_LINE: Final = 1 << 20
-"""The maximum length of a line in bytes, without its line ending."""
+"""The length of a line with `lines: true`, without its ending.
+
+Limit (tcp, bytes): The owner receives `Close("line longer than 1 MiB")`, and Mesh logs and resets
+the connection.
+"""
 
 
 class LineError(Exception):

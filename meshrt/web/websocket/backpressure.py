@@ -17,7 +17,11 @@ from meshrt.web.websocket.frames import CloseFrame
 lazy from meshrt.process.core.process import Process
 
 PEER_TIMEOUT: Final = 10.0
-"""Seconds for which a peer may make no progress while output or a ping waits."""
+"""The time for which a WebSocket peer may make no progress while output or a ping waits.
+
+Limit (web, seconds): Mesh drops the connection, and the owner receives `Close` with code 1008 or
+1006.
+"""
 
 SLOW_PEER: Final = CloseFrame(1008, "does not read", b"")
 """The close code and reason for a peer that reads too slowly."""

@@ -57,7 +57,10 @@ lazy from meshrt.web.client.pool import proxy_tls_context, shared_tls_context
 __mesh_preload__ = ("meshrt.web.client.pool",)
 
 HANDSHAKE: Final = 30.0
-"""The timeout for the opening handshake, in seconds."""
+"""The time for `Ws.connect` to connect and finish its handshake.
+
+Limit (web, seconds): It returns an `Err` that starts with `TIMEOUT: `.
+"""
 
 HOLD: Final = "WebSocket connection"
 """The reason for which a connection keeps the program alive."""

@@ -20,7 +20,12 @@ except ImportError:
     apply_mask = mask_in_python  # type: ignore[assignment]
 
 MESSAGE: Final = 16 << 20
-"""The maximum size of a message across all of its frames, in bytes."""
+"""The size of a received WebSocket message.
+
+Limit (web, bytes): The socket closes with code 1009. `Ws.max_message_size` lowers the limit.
+
+It counts all frames of the message.
+"""
 
 TOO_BIG: Final = 1009
 """The close code for a message that exceeds the limit."""

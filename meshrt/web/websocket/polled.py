@@ -32,6 +32,11 @@ CONNECTIONS: Final[dict[int, PolledConnection]] = per_run({})
 """The connections that the program can use, by handle."""
 
 _GRACE: Final = 60.0
+"""The time for which a `WsClient` connection is kept without a call, once it is reported closed or
+its users have exited.
+
+Limit (web, seconds): The connection closes, and its handle and unread messages are freed.
+"""
 
 _CLOSED: Final = "the WebSocket is closed"
 _POLICY_VIOLATION: Final = 1008

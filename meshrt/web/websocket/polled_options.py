@@ -9,8 +9,13 @@ from meshrt.process.core.unique_ids import new_id
 from meshrt.web.client.errors import out_of_range
 from meshrt.web.websocket.frames import MESSAGE
 
-# A program cannot free options that it does not use, so the oldest are dropped beyond this number.
 _MAX_UNUSED: Final = 65_536
+"""The number of unused results of `WsClient.options` in a node.
+
+Limit (web, handles): The oldest one becomes invalid.
+
+A program cannot free options that it does not use.
+"""
 
 
 @dataclass(slots=True)
