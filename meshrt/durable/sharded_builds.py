@@ -39,7 +39,12 @@ lazy from meshrt.durable.store.tables import SqlStore
 __mesh_preload__ = ("meshrt.durable.schema.key_fields",)
 
 STORE_TIMEOUT: Final = 3.0
-"""The seconds for which the first key waits for the store. Sharded services do not depend on it."""
+"""The wait for the store, to check at the start whether a sharded service was an entity.
+
+Limit (sharded services, seconds): The program starts without that check.
+
+The first key waits for the check. Sharded services do not otherwise depend on the store.
+"""
 
 
 def define_keys(name: str, schema: str) -> None:

@@ -31,7 +31,11 @@ from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS
 lazy from meshrt.cluster.node.driver import Node
 
 HURRY_SHARE: Final = 0.6
-"""The part of the shutdown timeout in which handlers can finish before their keys move."""
+"""The time for which a handler can delay the move of its key from a stopping node.
+
+Limit (sharded services, of the shutdown timeout): The node interrupts the handler, which counts as
+a panic.
+"""
 
 # The part of the shutdown timeout after which an unfinished round counts as stalled.
 _STALL_SHARE: Final = 0.04

@@ -26,16 +26,40 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 
 MAX_IDS: Final = 1000
-"""The number of ids that a key remembers at any age."""
+"""The newest ids that a key remembers at any age.
+
+Limit (sharded services, ids): A request with a forgotten id runs again. A key also keeps at least
+this many calls with an id open after their callers have left.
+"""
 
 YOUNG_SECONDS: Final = 300
-"""The time for which a key remembers every id. `post` in `watch.js` retries for 120 seconds."""
+"""The time for which a key remembers every id, also after a deletion or an idle stop.
+
+Limit (sharded services, seconds): The key may forget the id, and a repeated request then runs
+again.
+
+This must exceed the 120 seconds for which `post` in `watch.js` retries.
+"""
 
 MAX_BYTES: Final = 8 << 20
-"""The size of the ids and their records, without the replies, at which a table is full."""
+"""The ids of one key. Each counts its length plus 42 bytes, or plus at least 82 if the arguments
+have optional fields.
+
+Limit (sharded services, bytes): The key refuses new ids until old ones expire. That allows 107,000
+UUIDs, or 350 requests per second.
+
+A full table of UUIDs takes 22 MB of memory, and one of shorter ids up to 32 MB. In an image it has
+9.4 MB.
+"""
 
 REPLY_BYTES: Final = 1 << 20
-"""The total size of the newest replies, which a key keeps at any age and even if it is full."""
+"""The size of a reply that a key keeps for an id, and the total of those that it keeps at any age.
+
+Limit (sharded services, bytes): Further recent replies use the room that the ids leave. Without its
+reply, a repeated call fails, and does not run.
+
+A key whose table is larger does not become dormant.
+"""
 
 # The seconds from the origin to the end of the request, and the length of the digest.
 _HEAD: Final = Struct("<dH")

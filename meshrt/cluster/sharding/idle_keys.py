@@ -21,7 +21,13 @@ from meshrt.process.core.reason import NORMAL
 from meshrt.process.core.scheduler import scheduler
 
 UNCHANGED_PERIOD: Final = 60.0
-"""The seconds between two sweeps of the unchanged keys."""
+"""The time for which an unchanged key runs without a request.
+
+Limit (sharded services, seconds): The key stops within the same time again. Its next request runs
+`init`.
+
+This is the period of the sweep.
+"""
 
 # The number of keys that a sweep visits before other processes run.
 _BATCH: Final = 2000

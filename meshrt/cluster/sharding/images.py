@@ -32,7 +32,12 @@ VERSION: Final = 1
 """The version of the serialized form."""
 
 MAX_IMAGE: Final = 1 << 30
-"""The maximum size in bytes of a serialized image. A large one travels in several messages."""
+"""The serialized size of a state that moves, with its timers and ids.
+
+Limit (sharded services, bytes): The key loses its state in a move, and the node logs that.
+
+A large image travels in several messages.
+"""
 
 # The most bytes that the array's header and the first two fields can take.
 _HEADER_BYTES: Final = 32

@@ -8,11 +8,21 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.process import Process
 
 LINK_TIMEOUT: Final = 5000
-"""The milliseconds after which a linked process that ignores the signal to stop is killed."""
+"""The time in which a linked process must exit when its key moves or stops.
 
-# The first and the longest delay, and the time without a failure that resets it, in seconds.
-_FIRST_DELAY: Final = 0.1
+Limit (sharded services, milliseconds): The process is killed. A service can use the first half for
+its queued requests.
+"""
+
 _MAX_DELAY: Final = 5.0
+"""The delay before `resume` runs again after repeated failures.
+
+Limit (sharded services, seconds): The delay doubles from 100 ms up to this value. Ten seconds
+without a failure reset it.
+"""
+
+# The first delay, and the time without a failure that resets it, in seconds.
+_FIRST_DELAY: Final = 0.1
 _RESET_AFTER: Final = 10.0
 
 

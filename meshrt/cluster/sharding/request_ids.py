@@ -17,8 +17,14 @@ from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import NORMAL, SHUTDOWN, Reason
 from meshrt.process.core.reply_address import ReplyAddress
 
-# The callers that can wait for one later reply. Most of the earlier ones have timed out.
 _MAX_CALLERS: Final = 100
+"""The calls with the same `id:` that await one later reply.
+
+Limit (sharded services, calls): The oldest call fails.
+
+Most of the earlier callers have timed out by then.
+"""
+
 _REPLACED: Final = Reason("custom", "too many later calls have repeated its id")
 
 

@@ -31,12 +31,29 @@ from meshrt.system.muting import MUTED
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 UPGRADE_TIMEOUT: Final = 60.0
-"""The seconds after which the `upgrade` of a sample counts as hung."""
+"""The duration of `upgrade` when a new node tests it on a copy of a state.
 
-# The numbers of keys that are chosen for their states, and for their timers or subscriptions.
-_STATES, _RESOURCE_KEYS = 8, 32
-# The search blocks the node, so it has limits: for keys, and for the resources of each and of all.
-_SEARCHED_KEYS, _RESOURCES_OF_A_KEY, _SEARCHED_RESOURCES = 100_000, 10_000, 100_000
+Limit (sharded services, seconds): The node takes no keys, and never becomes ready.
+"""
+
+_STATES: Final = 8
+"""The states of each service that each peer copies to a new node for a test.
+
+Limit (sharded services, states): The node tests other states only when their keys move to it.
+"""
+
+_SEARCHED_KEYS: Final = 100_000
+"""The keys in which a peer looks for each kind of timer and subscription, to test a new node.
+
+Limit (sharded services, keys): The node tests other kinds only when their keys move to it.
+
+The search blocks the peer.
+"""
+
+# The number of keys that are chosen for their timers or subscriptions.
+_RESOURCE_KEYS: Final = 32
+# The search blocks the node, so it also has limits for the resources of each key and of all.
+_RESOURCES_OF_A_KEY, _SEARCHED_RESOURCES = 10_000, 100_000
 # The number of resources of a key that count as new kinds, even if their handlers are the same.
 _EXAMPLES: Final = 10
 # The bytes from which the remaining keys are left out, in each of the two groups.

@@ -20,7 +20,13 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 
 MAX_OLD_BYTES: Final = 16 << 20
-"""The memory of the tables that a service keeps for more than `YOUNG_SECONDS` after a deletion."""
+"""The memory for the older ids of deleted keys, for each service on a node.
+
+Limit (sharded services, bytes): The node forgets the oldest ones, and a repeated request then runs
+again.
+
+An id is old after `YOUNG_SECONDS`.
+"""
 
 # The approximate memory of a table and of each id, besides the bytes that the table counts.
 _TABLE_OVERHEAD, _ID_OVERHEAD = 600, 150

@@ -27,7 +27,11 @@ from meshrt.system import log
 lazy from meshrt.cluster.node.driver import Node
 
 PATIENCE: Final = 10.0
-"""The seconds for which a new node waits for keys that do not arrive, or whose `resume` panics."""
+"""The time for which a new node waits for keys that do not arrive, or whose `resume` panics.
+
+Limit (sharded services, seconds): It becomes ready without the late keys. If `resume` still panics,
+the node counts as failing, and a rolling restart stops.
+"""
 
 # The seconds for which a reason must last before it is logged. Most pass within moments.
 _QUIET: Final = 3.0

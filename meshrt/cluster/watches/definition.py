@@ -26,7 +26,12 @@ from meshrt.values.sameness import is_same
 lazy from meshrt.cluster.clients.client.pids import ask
 
 MAX_ARGUMENTS: Final = 128 << 10
-"""The maximum size of the serialized arguments of a watch, in bytes. Each poll repeats them."""
+"""The serialized size of the arguments of a watch.
+
+Limit (watches, bytes): The caller panics.
+
+Each poll repeats the arguments.
+"""
 
 Key = str | int | None
 

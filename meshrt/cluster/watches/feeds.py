@@ -42,12 +42,23 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.process.core.timers import Timer
 
 STALL_TIME: Final = 2.0
-"""The seconds without an expected reply after which a feed is stalled."""
+"""The wait for a key to answer a new subscriber, or to answer after a failure.
 
-# The delays after failed polls, in milliseconds: the first, the first that is logged, and the last.
+Limit (watches, seconds): Pages and clients learn that they are waiting. The subscription continues.
+
+The feed is then stalled.
+"""
+
+# The delays after failed polls, in milliseconds: the first, and the first that is logged.
 _FIRST_DELAY: Final = 10
 _LOGGED_DELAY: Final = 1000
+
 _MAX_DELAY: Final = 5000
+"""The delay between a subscription's attempts to reach its key.
+
+Limit (watches, milliseconds): The delay doubles from 10 ms up to this value. The node logs a
+warning from one second on, and keeps trying.
+"""
 
 # The number of watchers that enter the run queue together.
 _WOKEN_AT_ONCE: Final = 300

@@ -8,7 +8,10 @@ tuple, which the decoders ignore.
 from typing import Any, Final, NamedTuple
 
 MAX_VALUE: Final = 4 << 20
-"""The maximum size of the serialized value of a watch, in bytes."""
+"""The serialized size of the value of a watch.
+
+Limit (watches, bytes): The body of the watch counts as having panicked.
+"""
 
 Version = tuple[int, int]
 """The random ID of a projection, and the number of values that it has had."""

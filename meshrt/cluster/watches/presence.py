@@ -26,7 +26,10 @@ from meshrt.process.core.spawning import spawn_unowned
 from meshrt.values.collections.list import List
 
 SETTLING_TIME: Final = 2.0
-"""The seconds for which a key waits for the roster of a node that is still connected."""
+"""The time for which a key that has moved waits for the presence of a connected node.
+
+Limit (watches, seconds): The presence lacks that node's subscribers until the node answers.
+"""
 
 
 def stamp_of(pid: Pid, revision: int) -> Stamp:

@@ -20,10 +20,18 @@ from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 
 MAX_PRESENCE: Final = 4 << 10
-"""The maximum size of a serialized `as:` value, in bytes."""
+"""The serialized size of one `as:` value.
+
+Limit (watches, bytes): The subscriber panics.
+"""
 
 MAX_ROSTER: Final = 768 << 10
-"""The maximum size of all values of a roster. With the arguments, it fits into an entity's call."""
+"""The serialized size of one node's `as:` values for one watch of one key.
+
+Limit (watches, bytes): The new subscriber panics.
+
+Together with the arguments, a roster fits into an entity's call.
+"""
 
 
 class Member(Protocol):

@@ -28,7 +28,11 @@ lazy from meshrt.values.json.encode import Encoder
 lazy from meshrt.web.http.request_parser import Request
 
 CHECK_INTERVAL: Final = 60.0
-"""The seconds between two checks of a connection, and the timeout of each."""
+"""The time between two checks of a page's access to a watch, and the timeout of each check.
+
+Limit (watches, seconds): A check that times out is killed with a warning, and the connection stays
+open.
+"""
 
 # The number of moments in an interval at which checks start. Waking an idle scheduler for each
 # check would cost several times as much as the check.

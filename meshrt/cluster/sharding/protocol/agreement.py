@@ -26,7 +26,11 @@ KEYS_PER_STEP: Final = 1000
 """The largest number of keys that one change of a level should move. Their calls wait for it."""
 
 TAKEOVER_DELAY: Final = 2.0
-"""The seconds in which a lost host can reconnect before its keys start elsewhere."""
+"""The time in which a lost host can reconnect.
+
+Limit (sharded services, seconds): Its keys can start from `init` on other nodes. They can start
+earlier if an attempt to reconnect fails.
+"""
 
 # The pause between two rounds, in seconds for each peer. A round costs each node a message for each
 # peer, so a large cluster must combine the changes that follow each other closely.

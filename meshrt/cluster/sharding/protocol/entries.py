@@ -13,7 +13,12 @@ HandlerName = tuple[str, str, str]
 """The stored names of a service and a handler, and the handler's signature."""
 
 MAX_ID_BYTES: Final = 512
-"""The maximum size of an `id:`, which is the same as for an entity."""
+"""The size of an `id:`, in UTF-8.
+
+Limit (sharded services, bytes): The request fails with `Refused`.
+
+An entity has the same limit.
+"""
 
 
 class Operation:

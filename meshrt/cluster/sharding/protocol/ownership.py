@@ -18,7 +18,12 @@ from meshrt.cluster.wire.messages import ShardMember
 SHARDS: Final = 1024
 
 MAX_KEY_BYTES: Final = 4096
-"""The maximum length of a key in UTF-8. It bounds the messages that list keys."""
+"""The size of a key, in UTF-8.
+
+Limit (sharded services, bytes): The request fails with `Refused`.
+
+This bounds the messages that list keys.
+"""
 
 Key = str | int
 

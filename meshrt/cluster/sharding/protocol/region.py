@@ -24,9 +24,14 @@ from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Slot, Snap
 from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, Cause, Failure
 
 MAX_WAITING: Final = 100_000
-"""The number of waiting entries, for one key or for all closed shards, at which calls fail.
+"""The requests and messages that wait on a node for the moves of one service, or in one blocked
+key.
 
-A key with so many entries also misses further publications.
+Limit (sharded services, messages): In a move, calls fail with `Overloaded`, and a key with so many
+misses publications. A blocked key drops casts and messages, and uses its `Process.limit` if it has
+one.
+
+The count is that of one slot, or that of all closed shards.
 """
 
 Loss = Literal["conflict", "incompatible", "no_host", "timeout", "unsendable"]
