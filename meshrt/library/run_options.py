@@ -4,13 +4,43 @@ from collections.abc import Sequence
 from typing import Final
 
 _MAX_TAGS: Final = 16
+"""The tags of a run.
 
-# The bytes of a tag. With the type and the id of its run, it must fit into an entry of an index.
+Limit (workflows, tags): The start panics.
+"""
+
 _MAX_NAME: Final = 64
-_MAX_VALUE: Final = 256
+"""The name of a tag, which must not be empty or contain `=` or NUL.
 
-RANGES: Final = {"priority": (0, 1_000_000), "delay": (0, 10**12), "concurrency": (1, 10_000)}
-"""The least and the greatest value of each integer option. The longest delay is 31 years."""
+Limit (workflows, bytes): The start panics. An invalid literal is a compile error.
+
+With its value and the type and the id of its run, it must fit into an entry of an index.
+"""
+
+_MAX_VALUE: Final = 256
+"""The value of a tag, which must not contain NUL.
+
+Limit (workflows, bytes): The start panics. An invalid literal is a compile error.
+"""
+
+_MAX_PRIORITY: Final = 1_000_000
+"""The `priority:` of a run, where 0 goes first.
+
+Limit (queues, at most): The start panics. An invalid literal is a compile error.
+"""
+
+_MAX_DELAY: Final = 10**12
+"""The `delay:` of a start, which is about 31 years.
+
+Limit (queues, ms): The start panics. An invalid literal is a compile error.
+"""
+
+RANGES: Final = {
+    "priority": (0, _MAX_PRIORITY),
+    "delay": (0, _MAX_DELAY),
+    "concurrency": (1, 10_000),
+}
+"""The least and the greatest value of each integer option."""
 
 
 def number_problem(option: str, value: int) -> str:

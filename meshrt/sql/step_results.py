@@ -31,8 +31,12 @@ type Steps[T] = Generator[Any, Any, T]
 FindPending = Callable[[Sequence[str]], Steps[Collection[str]]]
 """A function that returns those of some keys whose steps can run again."""
 
-# The milliseconds between two examinations of a row.
 _INTERVAL: Final = 24 * 3_600_000
+"""The interval at which the stored result of a transaction step is examined.
+
+Limit (workflows, milliseconds): Later transaction steps delete the result after two examinations in
+a row have found that its step cannot run again.
+"""
 
 # The age in milliseconds from which an attempt asks the store whether its step is still pending.
 _MAX_AGE: Final = 3_600_000

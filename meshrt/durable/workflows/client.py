@@ -55,7 +55,11 @@ from meshrt.values.structs.workflows import Run
 type _Query[T] = Callable[[SqlStore], Awaitable[T]]
 
 TIMEOUT: Final = CALL_TIMEOUT / 1000
-"""The seconds that a request or a query may take."""
+"""The wait of a process for a start, signal, cancellation, status or list of runs.
+
+Limit (workflows, seconds): The call panics, but a change may still take effect. The body of a
+workflow waits without a limit.
+"""
 
 # The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
 _POLL_TIME: Final = 60.0

@@ -42,14 +42,23 @@ from meshrt.process.core.spawning import spawn
 from meshrt.system.redaction import hide_passwords
 from meshrt.values.preemption_marks import preemptible_passthrough
 
-# The seconds by which the check delays a start.
 _BUDGET: Final = 4.0
+"""The time by which the replay of unfinished runs delays the start of a new build.
+
+Limit (workflows, seconds): The build starts, checks the other runs in the background, and logs
+those that it cannot replay.
+"""
 
 # The seconds of one statement that count, so that an outage does not use up the budget.
 _MAX_CHARGE: Final = 1.0
 
-# The seconds that the replay of one run may take, and the pause after a batch in the background.
 _TIMEOUT: Final = 10.0
+"""The replay of one run, when a new build starts.
+
+Limit (workflows, seconds): The replay is stopped, and counts as failed.
+"""
+
+# The seconds of the pause after a batch in the background.
 _PAUSE: Final = 0.1
 
 # The seconds for which the writer waits for replays before it turns to its other operations.

@@ -35,8 +35,11 @@ from meshrt.durable.workflows.storage.journals import JournalReader
 from meshrt.durable.workflows.storage.schedule_list import read_page
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 
-# The number of timeouts after which the other runs of a workflow are not replayed.
 _MAX_TIMEOUTS: Final = 3
+"""The replays of one workflow that time out in `meshc workflows check`.
+
+Limit (workflows, replays): The other runs of that workflow are reported as skipped.
+"""
 
 
 class Verdict(NamedTuple):

@@ -97,18 +97,29 @@ from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Stream
 
-# The backoff before the first retry and its limit, in milliseconds. It doubles each time.
+# The backoff before the first retry, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 600_000
+"""The delay before the retry of a step, unless `Workflow.retry` sets `delay:`.
+
+Limit (workflows, milliseconds): The delay stops doubling. Each delay is shortened by a random part
+of up to half.
+"""
 
 # The bytes of uncommitted entries at which they are committed without another operation.
 _BUFFER_SIZE: Final = 8192
 
-# The characters of an error that are stored.
 _MAX_ERROR: Final = 2000
+"""The stored error of a step or a run.
 
-# The seconds for which a stopped step keeps its permit while one of its threads still runs.
+Limit (workflows, characters): The text is truncated.
+"""
+
 _THREAD_GRACE: Final = 60.0
+"""The time for which a stopped step counts towards `concurrency:` while its Python thread runs.
+
+Limit (queues, seconds): Another job takes its place, so the limit can be exceeded.
+"""
 
 # The seconds after which the work of a stopped step is reported as impossible to stop.
 _STOP_TIME: Final = 1.0

@@ -29,10 +29,15 @@ from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Stream
 
 BUFFER_SIZE: Final = 256 * 1024
-"""The bytes of a step's values that may wait for a commit, besides those in the current one."""
+"""A step's emitted values that wait for the next commit.
+
+Limit (streams, bytes): `Workflow.emit` waits for the store, at most until the step's timeout.
+"""
 
 INTERVAL: Final = 0.1
-"""The seconds between two commits of a step's values, unless the buffer is full.
+"""The interval between the commits of a step's values. The first value is committed at once.
+
+Limit (streams, seconds): Readers receive the values in batches. A full buffer is committed earlier.
 
 A commit and the reads that follow it cost as much as hundreds of buffered values.
 """

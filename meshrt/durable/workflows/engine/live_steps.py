@@ -15,8 +15,11 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import when_quiescent
 from meshrt.process.core.run_state import RunLocal, per_run
 
-# The seconds by which an attempt may outlast its timeout before its run is blocked.
 _PATIENCE: Final = 600.0
+"""The time by which a Python call that cannot be stopped may outlast its step's timeout.
+
+Limit (workflows, seconds): The run is blocked. Until then, the retry waits for the call to return.
+"""
 
 # A step without a thread is not blamed for a stall if another step had one. This limit remains,
 # because it can also stall its node with a `:here` call, or through another process.

@@ -43,9 +43,14 @@ from meshrt.values.calendar.cron import CronError, next_slot
 
 _TIMER: Final = b"tick"
 
-# The shortest and the longest wait of a due slot for a host of its workflow, in milliseconds.
+# The shortest wait of a due slot for a host of its workflow, in milliseconds.
 _MIN_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 3_600_000
+"""The delay between the tries of a due named schedule whose workflow no node has.
+
+Limit (queues, milliseconds): The delay stops growing. The run stays due until a node has the
+workflow, or the next time of the schedule replaces it.
+"""
 
 # The seconds before the search for timers from the future. The events of a deployment share one.
 _SEARCH_DELAY: Final = 30.0

@@ -49,8 +49,13 @@ lazy from meshrt.cluster.wire.messages import ClientRequest
 
 Later = Generator[Any, Any, Any]
 
-# A reply with this many schedules fits into a message.
 _MAX_LIMIT: Final = 500
+"""A page of `Workflow.schedules`.
+
+Limit (queues, schedules): The call panics.
+
+A reply with this many schedules fits into a message.
+"""
 
 _LIST: Final = "schedules"
 

@@ -18,8 +18,20 @@ from meshrt.durable.schema import versions
 from meshrt.durable.schema.versions import PatchHistory, is_among, result_type_of
 from meshrt.values.panic import Panic
 
+MAX_VALUE: Final = MAX_VALUE_BYTES
+"""The serialized arguments of a run, a signal, or the result of a step or a run.
+
+Limit (workflows, bytes): Arguments and signals panic the caller, and a result blocks the run. The
+limit on the elements of a message between nodes applies too, and distributed SQL allows less.
+"""
+
 MAX_SMALL_VALUE: Final = 1_024_000
-"""The bytes of a value that shares its row with others, as in a stream or a named schedule."""
+"""A serialized value of a stream, or the arguments of a named schedule.
+
+Limit (streams, bytes): The caller panics.
+
+Such a value shares its row with others.
+"""
 
 _RequestKind = Literal["call", "start", "signal", "cancel", "status", "schedule", "unschedule"]
 _WaitKind = Literal["await", "sleep", "receive"]
@@ -113,7 +125,7 @@ class Operation(NamedTuple):
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()
 
 
-def serialize_value(value: object, description: str, limit: int = MAX_VALUE_BYTES) -> bytes:
+def serialize_value(value: object, description: str, limit: int = MAX_VALUE) -> bytes:
     """Serialize arguments, a result or a signal. `description` names the value in a `Panic`."""
     data = serialize(value, description, limit)
     if problem := excess(data):

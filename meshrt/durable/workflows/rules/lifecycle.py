@@ -86,14 +86,23 @@ REUSED_CHILD_ID: Final = (
 """The end of the reason why a parent cannot start the child of an earlier journal again."""
 
 
-# The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
+"""The names and types of a run's unread signals, together.
+
+Limit (workflows, characters): A signal with a further name is refused, and its sender panics.
+
+A page of watchers has the same size.
+"""
 
 # The bytes that the names of unread signals may take in a finished run.
 _MAX_FINAL_NAMES_SIZE: Final = 8000
 
-# The number of unread signals from which a finished run only counts further ones.
 _MAX_LATE_SIGNALS: Final = 100
+"""The unread signals of a finished run.
+
+Limit (workflows, signals): Further late signals are logged and counted, but `meshc workflows show`
+does not have their values.
+"""
 
 # The least milliseconds by which pages of watchers postpone the deletion of a finished run.
 _PAGE_DELAY: Final = 1000
@@ -107,9 +116,13 @@ _MAX_INLINE_RESULT: Final = 16 << 10
 # The least milliseconds for which a larger result is kept. Its readers learn of it before the read.
 _READING_TIME: Final = 60_000
 
-# The losses at one operation that outages can excuse. A crash can itself cause an outage, for
-# example if a proxy of the database restarts with the node.
 _MAX_OUTAGES: Final = 16
+"""The losses of a node during one operation that outages of the store excuse.
+
+Limit (workflows, losses): Each further loss counts as a crash of the run.
+
+A crash can itself cause an outage, for example if a proxy of the database restarts with the node.
+"""
 
 _CULPRIT: Final = (
     "its node stalled or crashed {} times while it ran, and so it may be the cause (the last time, "

@@ -50,8 +50,14 @@ _WINDOW: Final = 32
 _MIN_AUDIT_INTERVAL: Final = 60_000
 _MAX_AUDIT_INTERVAL: Final = 960_000
 
-# The bytes of a value beyond which a key has its digest.
 _MAX_VALUE: Final = 200
+"""The `per:` value of a step that `meshc workflows queues` shows.
+
+Limit (queues, bytes): A longer or unprintable value appears as `#` and its hash. Its limits still
+apply.
+
+The key of its limiter has the digest too.
+"""
 
 
 def limiter_of(step: str, value: str | int) -> str:

@@ -19,11 +19,25 @@ from meshrt.values.calendar.iso8601 import format_instant
 TYPE: Final = SCHEDULES
 """The entity type of the named schedules. The key is the name."""
 
-# The id of a run is the name with a suffix.
-_MAX_NAME: Final = MAX_NAME - len("/2027-01-15T05:00:00.000Z")
+_MAX_RUN_ID: Final = MAX_NAME
+"""The id of a run, or the name of a signal, a stream or a patch.
 
-# The characters of a cron expression or a zone.
+Limit (workflows, bytes): The caller panics.
+"""
+
+_MAX_NAME: Final = _MAX_RUN_ID - len("/2027-01-15T05:00:00.000Z")
+"""The name of a schedule.
+
+Limit (queues, bytes): `Workflow.schedule` panics.
+
+The id of a run is the name with a suffix.
+"""
+
 _MAX_TEXT: Final = 512
+"""The cron expression or the zone of a named schedule.
+
+Limit (queues, characters): `Workflow.schedule` panics.
+"""
 
 
 class SetSchedule(Request[None], tag="schedule"):

@@ -26,7 +26,12 @@ from meshrt.durable.entities.interface.turns import GROUP_SIZE, MAX_CRASHES, gro
 from meshrt.durable.workflows.rules.record import LANES, READY, LaneState
 
 MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
-"""The crashes at which a run is blocked. A stored message does not count its first crash."""
+"""The crashes or stalls of nodes during one operation of a run.
+
+Limit (workflows, crashes): The last of them blocks the run, because it may be the cause.
+
+A stored message does not count its first crash.
+"""
 
 # The slots that a workflow may have for each free one, and the greatest part of all slots that is
 # held back for the workflows that have none.

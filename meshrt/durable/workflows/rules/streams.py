@@ -19,7 +19,12 @@ from meshrt.durable.workflows.rules.record import Failures, Record, StreamCount,
 from meshrt.durable.workflows.rules.requests import Request
 
 MAX_NAMES_SIZE: Final = 4000
-"""The bytes that the `name_size` of a run's streams may add up to, beside the largest result."""
+"""The names and types of a run's streams, plus 40 bytes for each. About 60 streams fit.
+
+Limit (streams, bytes): `Workflow.emit` panics for a further stream.
+
+The record must have room for them beside the largest result. See `name_size`.
+"""
 
 Append = Callable[[str, int, bytes], None]
 """The function `lifecycle.Context.append`."""
