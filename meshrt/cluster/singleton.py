@@ -48,8 +48,13 @@ from meshrt.values.structs.typed_names import Name, global_name
 # The milliseconds between checks for changes that send no message, such as the start of the node.
 _CHECK_INTERVAL: Final = 1000
 
-# The milliseconds in which a lost holder can reconnect. A reset must not start a second instance.
 _TAKEOVER_MARGIN: Final = 2000
+"""The time for the lost node of a singleton to reconnect.
+
+Limit (clusters, milliseconds): Another node takes over. With a store, it also waits for the lease.
+
+A reset of the connection must not start a second instance.
+"""
 
 # The longest pause between two lookups of `get`, in milliseconds.
 _MAX_POLL: Final = 50
@@ -57,8 +62,13 @@ _MAX_POLL: Final = 50
 # The seconds after which a start function that is still running is logged.
 _SLOW_START: Final = 10
 
-# This fits a lease name. It also applies without a store, so that adding one breaks no program.
 _MAX_NAME_BYTES: Final = 500
+"""The size of the name of a singleton, with its type.
+
+Limit (clusters, bytes): `Singleton.start` panics.
+
+This fits a lease name. It also applies without a store, so that adding one breaks no program.
+"""
 
 
 class Leases(Protocol):

@@ -9,8 +9,14 @@ lazy from meshrt.durable.entities.singleton_leases import shared_leases
 lazy from meshrt.process.api import Pid, Process
 lazy from meshrt.values.structs.typed_names import Name
 
-# This covers a failover of the database, during which no node holds the lease.
 _GET_TIMEOUT = 30_000
+"""The wait of `Singleton.get` for an instance.
+
+Limit (clusters, milliseconds): It fails like a call, with `NoProcess`. A second argument changes
+the timeout.
+
+This covers a failover of the database, during which no node holds the lease.
+"""
 
 
 @mesh("Singleton.start", "(Name<T>, () -> Pid<T>) -> Pid", suspends=True)

@@ -17,7 +17,13 @@ from meshrt.system.stalled_output import DISCARDED
 from meshrt.system.stdio import ERROR
 
 CAPACITY: Final = 1 << 20
-"""The number of buffered bytes at which a buffer is full. The last write may exceed it."""
+"""The output that a server, a node or a launcher buffers for a slow reader.
+
+Limit (processes, bytes): Further output is dropped, and counted in
+`mesh_output_dropped_bytes_total`.
+
+The last write may exceed it.
+"""
 
 PATIENCE: Final = 0.5
 """The seconds for which a write waits for the reader to take half of a full buffer.

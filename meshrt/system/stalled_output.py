@@ -17,7 +17,10 @@ from contextlib import suppress
 from typing import Final
 
 TIMEOUT: Final = 5.0
-"""The seconds for which a stream may accept no data before its output is discarded."""
+"""The time for which standard output or error may accept no data after SIGTERM or Ctrl-C.
+
+Limit (processes, seconds): The remaining output of that stream is discarded.
+"""
 
 INTERRUPT: Final = getattr(signal, "SIGURG", 0)
 """The signal that interrupts a blocked write. Its default action is to do nothing."""

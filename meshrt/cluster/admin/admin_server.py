@@ -37,6 +37,10 @@ DEADLINE: Final = 10.0
 """The maximum lifetime of an admin connection, in seconds."""
 
 MAX_NAMES: Final = 1000
+"""The global names that `meshc cluster status` lists.
+
+Limit (clusters, names): The others are only counted.
+"""
 _MAX_SESSIONS: Final = 1024
 
 

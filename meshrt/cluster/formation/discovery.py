@@ -16,7 +16,10 @@ SKIP_LOOKUPS = 10
 """The number of lookups for which an address is skipped after it reports "already connected"."""
 
 MAX_ADDRESSES = 1024
-"""The maximum number of addresses that are used from one seed."""
+"""The addresses of a discovery seed.
+
+Limit (clusters, addresses): The others are ignored.
+"""
 
 
 class Discovery:

@@ -20,11 +20,29 @@ from meshrt.cluster.launcher.supervision import Supervision
 from meshrt.system.descriptors import is_exhausted
 
 MAX_CLIENTS: Final = 64
-"""The number of connections beyond which a new one replaces an old one."""
+"""The connections to the launcher's admin port.
+
+Limit (local clusters, connections): A new connection replaces an old one, preferably an idle one.
+"""
 CLIENT_SECONDS: Final = 10.0
-"""The time that a client has to send its request and to read the response."""
-REPLY_SECONDS: Final = {HEALTH: 1.5, METRICS: 5.0}
-"""The time for which a response waits for the nodes. A check times out after 1 second."""
+"""The time for a client of the launcher's admin port to send its request and read the response.
+
+Limit (local clusters, seconds): The connection is closed.
+"""
+_HEALTH_SECONDS: Final = 1.5
+"""The wait of the launcher's `/readyz` for the checks of a node.
+
+Limit (local clusters, seconds): The node counts as `unresponsive`.
+
+A check times out after 1 second.
+"""
+_METRICS_SECONDS: Final = 5.0
+"""The wait of the launcher's `/metrics` for a node.
+
+Limit (local clusters, seconds): The node's metrics are left out, and its `mesh_ready` is 0.
+"""
+REPLY_SECONDS: Final = {HEALTH: _HEALTH_SECONDS, METRICS: _METRICS_SECONDS}
+"""The time for which a response waits for the nodes."""
 
 _MAX_HEAD: Final = 8192
 _REQUEST_LINE: Final = re.compile(rb"([A-Z]+) ([^ ?]+)(?:\?[^ ]*)? HTTP/1\.[01]\r?\n")

@@ -10,8 +10,13 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import is_json
 from meshrt.system.stdio import DROPPED_BYTES, STARTUP_BYTES
 
-# A longer line is split, so that output without newlines cannot exhaust the launcher's memory.
 _MAX_LINE = 1 << 24
+"""The length of a line of a node's output.
+
+Limit (local clusters, bytes): The launcher splits the line.
+
+Output without newlines must not exhaust the launcher's memory.
+"""
 
 
 def label_line(line: bytes, name: str) -> bytes:

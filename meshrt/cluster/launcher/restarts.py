@@ -6,11 +6,23 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 STABLE_SECONDS = 10.0
-"""A node that has run this long has started successfully, and its backoff is reset."""
+"""The start-up period of a node.
+
+Limit (local clusters, seconds): The node counts as stable, so its restart delay and its count of
+failures are reset.
+"""
 MAX_RESTARTS = 5
-"""The number of restarts in a row after which only the other nodes justify further ones."""
+"""The restarts in a row of a node that does not become stable.
+
+Limit (local clusters, restarts): The launcher exits, unless another node runs normally or may still
+recover.
+"""
 FIRST_DELAY = 0.1
 MAX_DELAY = 10.0
+"""The delay before a restart, which starts at 0.1 s and doubles.
+
+Limit (local clusters, seconds): The delay stops growing.
+"""
 
 DRAINED = (128 + signal.SIGINT, 128 + signal.SIGTERM)
 """The exit statuses of a node that a signal has stopped gracefully."""

@@ -17,10 +17,16 @@ from meshrt.cluster.launcher.run import Run
 from meshrt.process.sockets.sharing import Port, SharedPorts
 
 READY_SECONDS: Final = 300.0
-"""The time in which a node of the new build must become ready."""
+"""The time for a new node to become ready in a rolling restart.
+
+Limit (local clusters, seconds): The launcher replaces no further node.
+"""
 
 CANARY_SECONDS: Final = 10.0
-"""The time for which the first new node must run, before a second node is replaced."""
+"""The time for which the first new node of a rolling restart is on trial.
+
+Limit (local clusters, seconds): The launcher goes on to replace the second node.
+"""
 
 
 class OldPorts:

@@ -22,7 +22,10 @@ from meshrt.system.service_manager import ServiceManager
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WATCHDOG_MS
 
 EXIT_SECONDS: Final = 2 * KILL_SECONDS + 1
-"""The time after the shutdown timeout in which the launcher kills the nodes and reports that."""
+"""The time for the launcher to kill its nodes after `MESH_SHUTDOWN_TIMEOUT_MS`.
+
+Limit (local clusters, seconds): It exits, even if a node survives SIGKILL or output is unread.
+"""
 
 
 class Supervision:

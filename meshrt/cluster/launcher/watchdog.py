@@ -10,7 +10,10 @@ INTERVAL = 1.0
 """The longest time between two heartbeats of a healthy node, and between two checks, in seconds."""
 
 START_FACTOR = 10
-"""The multiple of the limit for which a starting node may be silent."""
+"""The time for which a starting node may block, as in a large Python import.
+
+Limit (local clusters, times the watchdog timeout): The launcher kills and restarts the node.
+"""
 
 
 def check_interval(limit: float) -> float:

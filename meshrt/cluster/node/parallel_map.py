@@ -29,11 +29,19 @@ from meshrt.values import Err, Panic
 from meshrt.values.collections.list import List
 lazy from meshrt.cluster.state.session import Session
 
-# The runs of an item whose nodes are lost. An item that kills its node must not kill all of them.
 _MAX_RUNS: Final = 3
+"""The runs of an item of `Node.map` whose nodes are lost.
 
-# The seconds without a suitable node after which the remaining items fail.
+Limit (clusters, runs): The result of the item is `Err("noconnection")`.
+
+An item that kills its node must not kill all of them.
+"""
+
 _NODE_TIMEOUT: Final = 60.0
+"""The wait of `Node.map` for a node that can take an item.
+
+Limit (clusters, seconds): The remaining results are `Err("nonode: …")`.
+"""
 
 # The width of the progress bar, and the interval of its updates.
 _CELLS: Final = 20

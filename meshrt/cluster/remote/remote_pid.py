@@ -24,7 +24,9 @@ from meshrt.values.failure import Failure
 lazy from meshrt.cluster.state.cluster import Cluster
 
 MAX_REASON_LENGTH = 4096
-"""The maximum length in characters of an exit reason that is sent to or received from a node.
+"""The length of an exit reason that reaches another node.
+
+Limit (clusters, characters): The reason is truncated.
 
 The reason is copied to every link and monitor, and there may be thousands of them.
 """

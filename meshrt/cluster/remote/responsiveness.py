@@ -13,11 +13,22 @@ from meshrt.cluster.wire.messages import Ping
 lazy from meshrt.cluster.wire.connection import Connection
 
 PING_TIMEOUT: Final = 1.0
-"""The seconds of silence after a ping that make a peer unresponsive."""
+"""The time for which a publisher waits for a node that does not answer a ping.
+
+Limit (clusters, seconds): The publisher continues, and its messages stay queued for that node.
+"""
 
 MAX_BACKLOG: Final = 128 << 20
+"""The data that is queued for an unresponsive node.
+
+Limit (clusters, bytes): Publishers wait until that node answers or is disconnected. Any node is
+disconnected at twice this size.
+"""
 MAX_SILENCE: Final = 10.0
-"""A peer is disconnected if it exceeds both limits: queued bytes, and seconds of silence."""
+"""The silence of an unresponsive node whose queue is over its limit.
+
+Limit (clusters, seconds): The node is disconnected, and misses the queued messages.
+"""
 
 CHECK_INTERVAL: Final = 0.1
 """The interval in seconds at which a waiting process checks that a peer is responsive."""

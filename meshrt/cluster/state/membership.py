@@ -39,12 +39,20 @@ from meshrt.cluster.wire.messages import LostPeer, NodeInfo, PeerList
 from meshrt.cluster.wire.names import is_valid
 
 MAX_PEERS = 1024
+"""The peers that a node introduces to a new node.
+
+Limit (clusters, nodes): The new node does not learn of the others from this node.
+"""
 MAX_DIALS = 128
 """The maximum number of concurrent dials. Each uses a socket, and file descriptors are limited."""
 FIRST_PAUSE = 0.5
 MAX_PAUSE = 60.0
 MAX_STATIC_PAUSE = 5.0
 GIVE_UP_AFTER = 3600.0
+"""The time for which a node redials a lost peer.
+
+Limit (clusters, seconds): It forgets the peer, unless `MESH_PEERS` or the discovery seed lists it.
+"""
 DIALLING = math.inf
 PROBE = -1
 """The attempt number of a dial that only checks whether a node is alive."""

@@ -5,9 +5,15 @@ queued until the lock is free. Attempts beyond the size limits are denied and re
 """
 
 MAX_LOCKS = 65_536
-"""The maximum number of locked names."""
+"""The registrations of global names that are in progress at once.
+
+Limit (clusters, registrations): A further registration is retried until it times out.
+"""
 MAX_WAITING = 4096
-"""The maximum number of queued attempts per name."""
+"""The registrations that wait for the same global name.
+
+Limit (clusters, registrations): A further registration is retried until it times out.
+"""
 
 Holder = tuple[str, int]
 """The registering node and its ballot number."""

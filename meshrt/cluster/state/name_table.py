@@ -21,7 +21,12 @@ from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import Entry
 
 MAX_NAME_LENGTH = 4096
-"""The maximum length of a global name in bytes, so that snapshots fit into messages."""
+"""The size of a global name. A typed name also counts its type and 7 more bytes.
+
+Limit (clusters, bytes): `Name.register` panics, and `Global.register` fails.
+
+Snapshots of the table must fit into messages.
+"""
 
 
 def is_global_name(name: str) -> bool:

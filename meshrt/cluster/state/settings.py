@@ -20,9 +20,26 @@ class Settings:
 
     ticktime: float = NET_TICKTIME_MS.default / 1000
     connect_time: float = 10.0
+    """The wait for a connection to another node.
+
+    Limit (clusters, seconds): `Node.connect` returns -2, and a remote call or spawn fails.
+    """
     spawn_time: float = 10.0
+    """The wait of `Node.spawn` for the other node.
+
+    Limit (clusters, seconds): It returns the null pid. An actor that starts later is killed.
+    """
     call_time: float = 10.0
+    """The wait for the result of `Node.call`.
+
+    Limit (clusters, seconds): It returns `Err("timeout")`, and the function keeps running. Pass
+    `timeout:` to change it.
+    """
     register_time: float = 5.0
+    """The wait for the other nodes to agree on a global name.
+
+    Limit (clusters, seconds): `Name.register` returns `Err(Undecided)`.
+    """
     join_time: float = JOIN_TIMEOUT_MS.default / 1000
     roles: tuple[str, ...] = ()
 

@@ -103,14 +103,38 @@ KEY_PID: Final = -14
 WIDE: Final = -18
 
 MAX_ARRAY: Final = 2048
-"""The maximum number of items in a msgpack array or map."""
+"""The items of a tuple that leaves its node.
+
+Limit (clusters, items): The sender panics.
+
+This is the maximum of any msgpack array or map. Collections are sent in pieces.
+"""
 MAX_ITEMS: Final = 1_000_000
-"""The maximum number of items in a collection."""
+"""The items of a collection that leaves its node.
+
+Limit (clusters, items): The sender panics.
+"""
 TOO_MANY_ITEMS: Final = f"a collection of more than {MAX_ITEMS} items"
+MAX_NESTING: Final = 1024
+"""The nesting of an encoded value that leaves its node. A collection takes two levels.
+
+Limit (clusters, levels): The sender panics.
+
+msgpack enforces it.
+"""
+
 MAX_ATOM: Final = 255
-"""The maximum length of an atom's name, in characters."""
+"""The length of an atom that leaves its node.
+
+Limit (clusters, characters): The sender panics.
+"""
 MAX_ATOMS: Final = 65_536
-"""The maximum number of new atoms that peers may create. Atoms are never freed."""
+"""The atoms that a node receives and that its own program does not have.
+
+Limit (clusters, atoms): A message with a further new atom is dropped and logged.
+
+Atoms are never freed.
+"""
 INT_MAX: Final = 2**63 - 1
 
 DISUSED_FIELDS: Final[set[tuple[str, str]]] = per_run(set())

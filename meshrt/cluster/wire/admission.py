@@ -22,8 +22,17 @@ from math import inf
 from typing import Final
 
 MAX_PENDING_HANDSHAKES: Final = 64
+"""The connections to a node that have not authenticated yet.
+
+Limit (clusters, connections): The node closes a connection of the network that has the most.
+"""
 HANDSHAKES_PER_SECOND: Final = 100
-"""The sustained rate for one address."""
+"""The TLS handshakes from one address that do not authenticate.
+
+Limit (clusters, per second): Further connections from that address are not served.
+
+This is the sustained rate.
+"""
 BURST_SECONDS: Final = 3
 """A token bucket holds the tokens of this many seconds."""
 GRACE_SECONDS: Final = 2.0

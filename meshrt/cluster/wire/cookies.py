@@ -20,9 +20,17 @@ from meshrt.system.decoding import ENCODING_ADVICE, decode_text
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, TMPDIR, TOKEN, TOKEN_FILE
 
 MAX_BYTES = 4096
+"""The size of a cookie file.
+
+Limit (clusters, bytes): The file is rejected.
+"""
 
 MIN_LENGTH = 16
-"""The number of characters below which a cookie is weak."""
+"""The minimum length of a strong cookie.
+
+Limit (clusters, characters): A node that other machines can reach logs a warning about a shorter
+one.
+"""
 
 # The cookies of Mesh's documents and samples, past and present, that are not short anyway.
 _PUBLISHED = ("a long and random secret",)

@@ -49,6 +49,10 @@ from meshrt.system.forking import close_on_fork
 from meshrt.system.tracebacks import drop_tracebacks
 
 HANDSHAKE_DEADLINE: Final = 10.0
+"""The time for a handshake. A node that has answered gets four times as long.
+
+Limit (clusters, seconds): The connection is closed.
+"""
 EXTENSION: Final = 3
 """The additional time, in deadlines, that a node allows another node that has answered.
 

@@ -11,6 +11,10 @@ from typing import Final
 
 DEFAULT_PORT: Final = 9000
 MAX_NAME_BYTES: Final = 255
+"""The size of a node name.
+
+Limit (clusters, bytes): The name is invalid, so the node does not start.
+"""
 
 _USE_BRACKETS: Final = "Put an IPv6 address in brackets before its port, as in [fd00::1]:4370"
 

@@ -40,8 +40,15 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.sockets.busy_polling import Polling
 
 HIGH_WATER: Final = 1024 * 1024
+"""The data that is queued for another node.
+
+Limit (clusters, bytes): A process that sends or publishes to that node blocks until the queue
+drains.
+
+A message that is being fragmented does not count.
+"""
 LOW_WATER: Final = 256 * 1024
-"""The backpressure thresholds in queued bytes, excluding a message that is being fragmented."""
+"""The number of queued bytes at which blocked senders continue."""
 
 PIPELINE_DEPTH: Final = 64
 """The number of messages after which a burst is written without waiting for the writer.

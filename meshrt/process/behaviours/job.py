@@ -25,8 +25,11 @@ from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# The maximum number of concurrent jobs in one `Job.map`.
 MAX_CONCURRENT: Final = 1000
+"""The jobs of one `Job.map` that run at once.
+
+Limit (processes, jobs): The remaining items wait.
+"""
 
 _OWNER: Final = 0
 

@@ -19,10 +19,14 @@ from meshrt.process.core.key_pid import KEY_ROUTER
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.spawning import STOP_DEADLINES
 
-# The shutdown timeout of an unsupervised service, and the time that a tree has in addition to the
-# timeouts of its children, in milliseconds.
 _SERVICE_TIMEOUT: Final = 5000
+"""The time for an unsupervised service to stop when the program shuts down.
+
+Limit (processes, milliseconds): It is killed. Requests that are still queued after half of the time
+are dropped.
+"""
 _TREE_MARGIN: Final = 1000
+"""The milliseconds that a tree has in addition to the timeouts of its children."""
 
 
 def shutdown_order() -> Iterator[tuple[list[Process], int]]:

@@ -51,8 +51,12 @@ GENERATOR: Final = types.GeneratorType
 _POOL_SIZE: Final = 1000
 _pool: Final[list[Carrier]] = per_run([])
 
-# The timeout of a terminate clause, in seconds.
 TERMINATE_SECONDS: Final = 5.0
+"""The time for a `terminate` block.
+
+Limit (processes, seconds): The process is killed. A supervised child can get more time with
+`shutdown`.
+"""
 
 TASK_NAME: Final = "process"
 """The name of the Trio task of each carrier."""

@@ -350,7 +350,12 @@ _NO_PROGRAM: Final = Hooks(
 scheduler: Final = Scheduler()
 
 FINISHING_SECONDS: Final = 10.0
-"""The timeout for requests in flight. It is shorter than the grace period of an init system."""
+"""The time for HTTP requests in flight to finish when the program shuts down.
+
+Limit (processes, seconds): The shutdown continues, and stops their processes.
+
+It is shorter than the grace period of an init system.
+"""
 
 ON_FINISH: Final[list[Callable[[], None]]] = []
 """Functions that are called when the program stops because it has nothing left to do."""

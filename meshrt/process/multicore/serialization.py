@@ -29,8 +29,11 @@ from meshrt.values.dictionaries import Dictionary, NamedFunction
 from meshrt.values.typed import Structure
 from meshrt.values.wide_integers import WIDE_INTEGERS
 
-# The default CPU time limit for serializing a value, in seconds.
 _ENCODE_TIMEOUT: Final = 0.02
+"""The CPU time to serialize the function and the arguments of a CPU-bound job.
+
+Limit (processes, seconds): The job runs in the main OS process, not on another core.
+"""
 
 
 class NotPortable(Exception):

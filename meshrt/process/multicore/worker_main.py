@@ -21,8 +21,13 @@ from meshrt.process.multicore.protocol import FUNCTION_CACHE_SIZE, frame, read_m
 from meshrt.process.multicore.serialization import decode, encode
 from meshrt.system.crash.report import export_panic
 
-# The CPU time limit for serializing results, in seconds. The parent needs as long to decode them.
 _ENCODE_TIMEOUT: Final = 0.1
+"""The CPU time to serialize the results of CPU-bound jobs on another core.
+
+Limit (processes, seconds): The jobs run again in the main OS process.
+
+The parent needs as long to decode them.
+"""
 
 
 class _NoDispatcher:

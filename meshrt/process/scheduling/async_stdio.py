@@ -43,8 +43,13 @@ from meshrt.system.stdio import ERROR, OUTPUT, STARTUP_BYTES, exit_on_write_erro
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE
 lazy from meshrt.system.stdio import StdStream
 
-# The maximum size in bytes of queued writes that no process is waiting for.
 MAX_UNATTENDED: Final = 1 << 20
+"""The log lines and crash reports of a command-line program that wait for a slow reader.
+
+Limit (processes, bytes): All processes block until the reader catches up.
+
+All queued writes that no process is waiting for count.
+"""
 
 # The number of writes between two Trio checkpoints.
 _TURN: Final = 16

@@ -73,13 +73,24 @@ class _Limit:
 
 
 class _CpuLimit(_Limit):
-    # These calls compete with the node for cores.
     size = 8
+    """The concurrent library calls that compute in a thread, such as password hashing and
+    compression.
+
+    Limit (processes, calls): Further callers wait in order.
+
+    These calls compete with the node for cores.
+    """
 
 
 class _IoLimit(_Limit):
-    # With a low limit, the readers of idle pipes would block all other calls.
     size = 1000
+    """The concurrent library calls that wait for a file or for input.
+
+    Limit (processes, calls): Further callers wait in order.
+
+    With a low limit, the readers of idle pipes would block all other calls.
+    """
 
 
 _CPU_CALLS: Final = per_run(_CpuLimit())
