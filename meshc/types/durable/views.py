@@ -17,12 +17,30 @@ from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewIn
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, Type, built_in_name, option_of, type_argument
 
-# PostgreSQL truncates longer identifiers.
 _MAX_NAME_BYTES: Final = 63
-# With these limits and those of `meshrt.durable.entities.rules.view`, rows and index entries fit
-# in a page.
+"""The size of the name of a view or a column.
+
+Limit (views, bytes): The program does not compile (E0086).
+
+PostgreSQL truncates longer identifiers.
+"""
+
 _MAX_COLUMNS: Final = 250
+"""The columns of a view, besides `key`.
+
+Limit (views, columns): The program does not compile (E0086). If only removed columns exceed the
+limit, the view gets a new table, and queries fail until it is filled.
+
+With the limits of this module and of `meshrt.durable.entities.rules.view`, rows and index entries
+fit in a page.
+"""
+
 _MAX_INDEX_COLUMNS: Final = 16
+"""The columns of one `@index`.
+
+Limit (views, columns): The program does not compile (E0086).
+"""
+
 _RESERVED_PREFIXES: Final = {"_mesh": "the store", "sqlite_": "SQLite", "pg_": "PostgreSQL"}
 _SYSTEM_COLUMNS: Final = ("cmax", "cmin", "ctid", "tableoid", "xmax", "xmin")
 

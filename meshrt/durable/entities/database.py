@@ -23,6 +23,10 @@ lazy from meshrt.sql.database import Connection, Dialect
 lazy from meshrt.sql.instrument import Steps
 
 _CONNECTIONS: Final = 8
+"""The connections of a node's `Entity.database()`.
+
+Limit (views, connections): A query waits for a connection, for up to `MESH_QUERY_TIMEOUT_MS`.
+"""
 
 _READ_ONLY: Final = Err(
     "`Entity.database()` is read-only, and accepts only queries, such as SELECT. To change an "

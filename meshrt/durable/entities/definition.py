@@ -72,7 +72,9 @@ if is_tracing():
     spans.install()
 
 CALL_TIMEOUT: Final = 30_000
-"""The default timeout of a call in milliseconds.
+"""The time that a request to an entity waits, unless it has a `timeout:`.
+
+Limit (entities, milliseconds): The request fails with `Timeout`, and may still take effect.
 
 It covers a failover of the database. Patroni needs 20 s to give up a silent primary, and a few more
 to promote a replica.

@@ -66,8 +66,11 @@ _HOOKS_TIMEOUT: Final = 3.0
 _DRAIN_TIMEOUT: Final = 6.0
 _EXIT_TIMEOUT: Final = 3.0
 
-# The seconds for which a member that leaves waits for its running turns.
 _TURN_GRACE: Final = 5.0
+"""The time for which a stopping node waits for its running turns.
+
+Limit (entities, seconds): The node abandons them, and their requests run again on the next owner.
+"""
 
 # The part of that time over which it may spread the shards of large entities.
 _SPREAD_TIME: Final = 3.0

@@ -22,7 +22,12 @@ from meshrt.values.calendar.civil import LAST
 from meshrt.values.panic import Panic
 
 MAX_ROUNDS: Final = 20_000
-"""The limit on the stops of one `Entity.advance`, and on its commits with stored messages."""
+"""The rounds of casts and timers in one `Entity.advance`.
+
+Limit (entities, rounds): The test panics.
+
+It limits both the stops of the clock and the commits with stored messages.
+"""
 
 # A test may return while a step still waits, or while its casts repeat forever.
 _DRAIN_SECONDS: Final = 1.0

@@ -34,9 +34,17 @@ from meshrt.system.settings import (
 
 _SQLITE: Final = "sqlite:"
 
-# A command's deadline for a statement, in seconds, and for a lock, in milliseconds.
 _COMMAND_TIMEOUT: Final = 60.0
+"""The duration of a statement of `meshc entities` or `meshc workflows` on a database server.
+
+Limit (store, seconds): The command fails.
+"""
+
 _COMMAND_LOCK_TIMEOUT: Final = 5000
+"""The wait of `meshc entities` or `meshc workflows` for a lock on PostgreSQL.
+
+Limit (store, milliseconds): The command fails.
+"""
 
 
 def configured_store(peer_hosts: Iterable[str] = ()) -> SqlStore:

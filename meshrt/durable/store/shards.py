@@ -14,6 +14,10 @@ class _Sharding:
     """
 
     count = 256
+    """The shards of an entity type.
+
+    Limit (entities, shards): Further nodes own no entity of that type.
+    """
     handover = 32
 
 

@@ -7,10 +7,19 @@ from meshrt.cluster.terms.stored import TOO_LARGE_REMEDY
 from meshrt.values.panic import Panic
 
 MAX_STATE: Final = 64 << 20
-"""The bytes of a state with its pages. A rewrite of all of them must fit into one commit."""
+"""The size of a serialized state.
+
+Limit (entities, bytes): The turn fails with `Crashed`, and the entity keeps its previous state.
+
+The size includes the pages. A rewrite of all of them must fit into one commit.
+"""
 
 MAX_PART: Final = 1 << 20
-"""The bytes of a root, a key or an item, without the collections in it that have pages."""
+"""The size of one item, key or string of a state, of the rest of the state, and of a view's row.
+
+Limit (entities, bytes): The turn fails with `Crashed`. The large collections inside a value do not
+count, except in a map's key or a set's member.
+"""
 
 
 class TooLarge(Exception):

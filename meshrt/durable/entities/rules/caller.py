@@ -36,7 +36,11 @@ from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
 
 MAX_LOST_OWNERS: Final = 2
-"""The number of members that may fail while they have a call, before the call fails."""
+"""The nodes that can fail while they handle one call.
+
+Limit (entities, nodes): The call fails with `Timeout` when the last of them fails, because it may
+be the cause.
+"""
 
 # The seconds after which twice as many calls are sent again at once, because they may be slow.
 _DOUBLING_TIME: Final = 0.2

@@ -8,7 +8,11 @@ from meshrt.durable.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
 LINES: Final = 10
-"""The number of lines that each entity type gets in an interval."""
+"""The log lines about failed casts and timers, for each entity type and minute.
+
+Limit (entities, lines): Further lines are left out. `meshc entities failed` lists all failed
+messages.
+"""
 
 INTERVAL: Final = 60.0
 """The seconds of an interval."""

@@ -16,9 +16,23 @@ from meshrt.cluster.wire import statuses
 from meshrt.durable.store.shards import WORKFLOW_PREFIX
 
 MAX_NAME: Final = 512
-"""The maximum size of a key, an `id:` or a timer name, in bytes."""
+"""The size of a key, an `id:`, a timer name or a lease name, in UTF-8.
+
+Limit (entities, bytes): A request fails with `Refused`. A handler that casts or sets the timer
+panics, and so does `Lease.hold`.
+"""
+
 MAX_ARGUMENTS: Final = 1 << 20
+"""The size of the serialized arguments of a request.
+
+Limit (entities, bytes): The request fails with `Refused`. A handler that sends such a cast panics.
+"""
+
 MAX_REPLY: Final = 4 << 20
+"""The size of a serialized reply.
+
+Limit (entities, bytes): The call fails with `Crashed`, and the turn has no effect.
+"""
 
 # A request to a run has one value, with room for its types and for the error of an earlier attempt.
 _MAX_RUN_REQUEST: Final = MAX_VALUE_BYTES + (64 << 10)
@@ -27,7 +41,10 @@ LARGE_REQUEST: Final = 1024
 """The bytes of arguments from which a request waits for room in its `window`."""
 
 RETRY_WINDOW: Final = 300.0
-"""The seconds after an unanswered attempt during which the call may be sent again."""
+"""The time for which the runtime resends a call that its owner has left unanswered.
+
+Limit (entities, seconds): The call fails with `Timeout`, even if its own timeout is longer.
+"""
 
 REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
 """The seconds for which the kept replies of a client, and those of a deleted entity, last."""

@@ -21,7 +21,14 @@ from typing import Final
 from meshrt.durable.store.interface import HELD, Message
 
 MAX_CRASHES: Final = 3
-"""The value of `Message.crashes` at which a message is set aside."""
+"""The crashes of nodes after which a stored cast or timer is still delivered again.
+
+Limit (entities, crashes): After one more crash, the message is set aside until an operator retries
+or discards it.
+
+This is the value of `Message.crashes` at which a message is set aside. The first crash is not
+recorded.
+"""
 
 SET_ASIDE: Final = (
     "it was set aside, because its node crashed each time that it ran. Fix the cause and run "

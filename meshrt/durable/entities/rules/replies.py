@@ -24,13 +24,25 @@ from meshrt.durable.entities.rules.protocol import REPLY_LIFETIME, Request
 _pack: Final = msgpack.Packer().pack
 
 MAX_RETAINED_BYTES: Final = 16 << 20
-"""The bytes of kept replies at which an entity is overloaded for the caller that awaits them."""
+"""The replies of one entity that are in flight to one node or client.
+
+Limit (entities, bytes): A further call from there fails with `Overloaded`.
+"""
 
 MAX_CLIENT_BYTES: Final = 4 << 20
-"""The bytes of kept replies beyond which those of older clients are dropped."""
+"""The replies that one entity keeps for the automatic retries of clients.
+
+Limit (entities, bytes): The oldest replies are dropped. A retry of such a call fails, and does not
+run again.
+"""
 
 MAX_CALLERS: Final = 50_000
-"""The number of entries at which an entity is overloaded for the writes of further clients."""
+"""The clients that have changed one entity within ten minutes.
+
+Limit (entities, clients): A change by a further client fails with `Overloaded`.
+
+The entries of members count too.
+"""
 
 DROPPED: Final = b""
 """The substitute for a client's reply that had no room. A serialized reply is never empty."""

@@ -6,9 +6,12 @@ from meshrt.durable.store.interface import JournalRow, RunRow
 from meshrt.values.panic import Panic
 
 MAX_INDEXED_TEXT: Final = 1536
-"""The maximum size of a stream's name, and of a run row's state or parent, in bytes.
+"""The size of a row's `String`, `Bytes` and `Decimal` values in one index, with a listed `key`.
 
-An entry of a PostgreSQL index holds about 2,700 bytes, including the entity's type and key.
+Limit (views, bytes): The turn fails.
+
+It also limits a stream's name, and a run row's state or parent. An entry of a PostgreSQL index
+holds about 2,700 bytes, including the entity's type and key.
 """
 
 

@@ -25,7 +25,16 @@ _MICROSECONDS: Final = range(
 # SQLite stores a Decimal as an integer or a float. These limits keep the conversion reversible.
 _INTEGERS: Final = range(-(2**63), 2**63)
 _MAX_SIGNIFICANT_DIGITS: Final = 15
+"""The significant digits of a `Decimal` in a row, unless it is an integer of 64 bits.
+
+Limit (views, digits): The turn fails. Round the result of a division.
+"""
+
 _MAX_DIGITS: Final = 300
+"""All digits of a `Decimal` in a row.
+
+Limit (views, digits): The turn fails.
+"""
 
 
 class View:

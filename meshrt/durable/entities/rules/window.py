@@ -15,9 +15,12 @@ from typing import Final, NamedTuple
 from meshrt.durable.entities.rules.protocol import CallFields
 
 WINDOW: Final = 16 << 20
-"""The bytes in flight to one owner at which further requests of that size class wait.
+"""The arguments of 1 KiB or more that are in flight between two nodes, for each class of sizes.
 
-One entity may take half of them, so that it cannot delay the other entities.
+Limit (entities, bytes): Further requests wait on the calling node, until their timeout. One entity
+can use half of this size.
+
+The other half keeps a stuck handler from delaying the calls of other entities.
 """
 
 Route = tuple[str | None, int, float]

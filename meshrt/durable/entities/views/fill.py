@@ -13,7 +13,11 @@ from meshrt.durable.store.queries.view_catalogue import Cursor, Entry
 from meshrt.durable.store.tables import SqlStore
 
 MAX_FAILURES: Final = 10_000
-"""The number of failed entities at which a member starts no further turns."""
+"""The entities of one node for which a fill has failed.
+
+Limit (views, entities): The node fills no further rows. It retries the failed ones after 10
+seconds, doubling up to an hour.
+"""
 
 REST_FACTOR: Final = 20
 """A count, or a pass that has nothing to show, rests for this multiple of its time in the store."""

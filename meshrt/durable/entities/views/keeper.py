@@ -35,9 +35,13 @@ from meshrt.process.observe import runtime_metrics as metrics
 # The milliseconds between two records that a former name of a view is still in use.
 _USE_INTERVAL: Final = 60 * 1000
 
-# The seconds for which an admission waits for the locks with which the view stays complete. By
-# default, a query of `Entity.database()` takes at most 15.
 _PATIENCE: Final = 20.0
+"""The time for which a starting node waits for open transactions, to remove a view's column.
+
+Limit (views, seconds): All queries of the view fail until those transactions have finished.
+
+The node serves no call during this wait, which belongs to its admission.
+"""
 
 # The seconds between two attempts to add the columns that a partial view lacks.
 _EXTENSION_INTERVAL: Final = 10.0

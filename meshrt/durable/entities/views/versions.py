@@ -9,7 +9,12 @@ from typing import Final
 from meshrt.durable.store.queries.view_catalogue import Entry, Writing
 
 RETENTION: Final = 3600 * 1000
-"""The milliseconds for which an unused view is kept for a rollback, unless another replaces it."""
+"""The time for which the store keeps a view, or a former name, that no running build has.
+
+Limit (views, milliseconds): It is removed, so a later rollback must fill it again.
+
+A view that another one replaces is removed earlier.
+"""
 
 
 def common_columns(

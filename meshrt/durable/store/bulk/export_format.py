@@ -26,7 +26,10 @@ OLDEST_VERSION: Final = 2
 _FIRST_WITH_SENDERS: Final = 4
 
 MAX_LINE: Final = 64 << 20
-"""The bytes that a line may have, with its line feed."""
+"""The size of a line of an export, with its line feed.
+
+Limit (store, bytes): The export or the import fails. Remove such a row with `meshc entities`.
+"""
 
 # Many JSON tools convert each number to a double (RFC 7493, section 2.2).
 _MAX_NUMBER: Final = 2**53 - 1

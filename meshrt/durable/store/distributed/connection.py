@@ -28,8 +28,15 @@ SERVER_ERRORS: Final = ("58", "XX")
 _FIRST_DELAY: Final = 0.002
 _MAX_DELAY: Final = 0.25
 
-# CockroachDB's default limit for a message. Version 19.2 drops the connection without a reason.
 _MAX_MESSAGE: Final = 16 << 20
+"""The size of one statement on CockroachDB, in which a turn can cast about half as much.
+
+Limit (store, bytes): The turn fails, unless you raise `sql.conn.max_read_buffer_message_size`. A
+larger commit of pages needs a direct connection.
+
+This is CockroachDB's default limit for a message. Version 19.2 drops the connection without a
+reason.
+"""
 
 # The characters of a statement that is prepared if its transaction does not fit in a message.
 _LONG_STATEMENT: Final = 16 << 10

@@ -29,9 +29,13 @@ BUCKET_OF: Final = f"(strpos('123456789abcdef', right(md5({{}}), 1)) % {len(BUCK
 """The template of the SQL expression for `bucket_of`. The engines have no other hash in common."""
 
 HISTORY: Final = 600
-"""The seconds for which CockroachDB keeps replaced and deleted rows. Its default is 4 or 25 hours.
+"""The time for which CockroachDB keeps the store's old rows.
 
-Each poll reads past the deleted messages, and all versions of a row must fit in one range.
+Limit (store, seconds): A longer export, verification or interval between incremental backups can
+fail. Raise `gc.ttlseconds` on the store's tables.
+
+CockroachDB's default is 4 or 25 hours. But each poll reads past the deleted messages, and all
+versions of a row must fit in one range.
 """
 
 PLAIN_DDL: Final = """

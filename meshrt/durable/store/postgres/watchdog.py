@@ -15,7 +15,13 @@ from typing import Any, Final
 import psycopg
 
 STATEMENT_TIMEOUT: Final = 3600.0
-"""The seconds that a statement of a long transaction may take. It can read a whole table."""
+"""The duration of a statement of `meshc store` on PostgreSQL.
+
+Limit (store, seconds): The command fails. It fails after about a minute if the server answers no
+new connection either.
+
+Such a statement can read a whole table.
+"""
 
 # The seconds between two tests during a statement, and the seconds for which a test waits.
 _INTERVAL: Final = 10.0

@@ -31,10 +31,18 @@ MEMORY = ":memory:"
 HEADER = 8
 """The size of the little-endian length prefix, in bytes."""
 
-# The time in seconds to wait for a lock, and between attempts. SQLite's own busy handler backs off
-# to 100 ms, so a node that commits continuously would starve the others.
 _LOCK_TIMEOUT = 2.0
+"""The wait for SQLite's write lock.
+
+Limit (store, seconds): A node tries again, while calls wait. A command fails.
+"""
+
 _LOCK_INTERVAL = 0.001
+"""The seconds between two attempts to take the lock.
+
+SQLite's own busy handler backs off to 100 ms, so a node that commits continuously would starve the
+others.
+"""
 
 # The size to which the write-ahead log shrinks after a long query has let it grow. It is below
 # `meshrt.sql.read_only.sqlite.MAX_WAL_BYTES`.
