@@ -26,6 +26,10 @@ _GRANT: Final = re.compile(
 )
 
 _MAX_DAYS: Final = 36_500
+"""The lifetime of a token.
+
+Limit (clients, days): `meshc token` rejects the `--ttl`.
+"""
 
 
 def token(options: argparse.Namespace) -> int:

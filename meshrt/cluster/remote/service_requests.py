@@ -49,10 +49,19 @@ DELIVERY: Final = ("Process", "deliver", "")
 """The handler in a request that asks the receiver's node to confirm a delivery."""
 
 MAX_BACKLOG: Final = 10_000
-"""The number of unread messages from which a delivery waits."""
+"""The unread messages of a service that a client, or Python's `named`, sends a request to.
+
+Limit (clients, messages): A cast or a message waits for room until its timeout. A call fails with
+`Overloaded`.
+"""
 
 NAME_GRACE: Final = 2.0
-"""The seconds for which a request waits for a missing name, whose service may be restarting."""
+"""The wait of a client's request for a global name that is not registered.
+
+Limit (clients, seconds): The request raises `CallUnavailable`.
+
+The service may be restarting.
+"""
 
 _ABSENT: Final = (Cause.NO_PROCESS, Cause.NO_SERVICE)
 _MALFORMED: Final = Failure(Cause.INCOMPATIBLE, "malformed delivery")

@@ -48,11 +48,26 @@ _LEAVES: Final = frozenset({*_NATIVE, *_TAGGED, "Int", "Json", "Atom"})
 _PAYLOADS: Final = {("Option", "Some"): (0,), ("Result", "Ok"): (0,), ("Result", "Err"): (1,)}
 
 _WORD: Final = re.compile(r"[(),<>]|[^(),<> ]+")
-_MAX_TYPE_LENGTH: Final = 16_384
-_MAX_TYPE_DEPTH: Final = 100
 
-# A collection takes two of msgpack's 1024 levels. Messages and journals need room for theirs.
+_MAX_TYPE_LENGTH: Final = 16_384
+"""The signature of a handler or a workflow that a client with a token calls.
+
+Limit (clients, characters): The node refuses the call.
+"""
+
+_MAX_TYPE_DEPTH: Final = 100
+"""The nesting of the types in a call from a client with a token.
+
+Limit (clients, levels): The node refuses the call.
+"""
+
 _MAX_DEPTH: Final = 500
+"""The nesting of an argument from a client with a token.
+
+Limit (clients, levels): The call raises `PermissionDenied`.
+
+A collection takes two of msgpack's 1024 levels. Messages and journals need room for theirs.
+"""
 
 # The number of values that are checked between two pauses.
 _SLICE: Final = 2000

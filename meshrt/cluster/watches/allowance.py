@@ -28,16 +28,29 @@ from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.timers import Timer
 
 MAX_VALUES: Final = 256 << 20
-"""The bytes that the distinct values of one token name may take once they are decoded."""
+"""The memory for the distinct values of watches to which one token name subscribes through a node.
+
+Limit (clients, bytes): A new subscription waits for room. One whose value grows beyond it raises
+`CallUnavailable`.
+"""
 
 UNMEASURED: Final = 4 * MAX_VALUE
 """The charge for a value that has not arrived yet. It is that of the longest string."""
 
 MAX_TOKEN_ROSTER: Final = MAX_ROSTER // 2
-"""The bytes of its presence for one watch of one key. The other subscribers need room too."""
+"""The presence of one token name in one watch of one key, through one node.
+
+Limit (clients, bytes): The subscription raises `CallUnavailable`.
+
+The other subscribers need room too.
+"""
 
 PATIENCE: Final = 60_000
-"""The milliseconds for which a request waits for room, unless another still awaits its value."""
+"""The wait of a token's subscription to a watch for memory on its node.
+
+Limit (clients, milliseconds): The subscription raises `CallUnavailable`, unless other values are
+still on their way.
+"""
 
 # The bytes of a feed and a projection without their value.
 _OVERHEAD: Final = 16 << 10

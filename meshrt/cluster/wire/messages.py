@@ -46,7 +46,10 @@ string takes a third of a second on each side, and collections take longer.
 """
 
 MAX_TOKEN_MESSAGE = 17 * 1024 * 1024
-"""The maximum size of a message from a client with a token. The largest value fits into it."""
+"""One request of a client with a token. Its arguments may take 16 MiB.
+
+Limit (clients, bytes): The call is refused, and has no effect.
+"""
 
 I64 = Annotated[int, "i64"]
 Term = Annotated[Any, "term"]

@@ -17,7 +17,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values.failure import Cause, Failure
 
 MAX_BACKLOG_BYTES: Final = 96 << 20
-"""The backlog from which a node refuses all requests of a token."""
+"""The unhandled requests and publications of one token name on a node. Delayed casts, publications
+and requests to busy services may fill half of it.
+
+Limit (clients, bytes): A request waits until its timeout, and then fails with `Overloaded`.
+"""
 
 # The bytes of a request in a mailbox or in a timer, without its values.
 _QUEUED_SIZE: Final = 2 << 10

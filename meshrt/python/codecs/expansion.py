@@ -13,8 +13,15 @@ from typing import Final, NamedTuple
 
 from meshrt.python.codecs.flatbuffers import follow, read, scalar, subtable, vector
 
-# A stream may expand to this multiple of its size, plus a fixed number of bytes.
 _MAX_FACTOR: Final = 64
+"""The size of a table or a data frame of a `:data` type, with a copy for each repeated value. It
+may have 64 MiB more.
+
+Limit (python, times its encoded size): The Python call fails. A column of text categories counts as
+encoded, and so do lists of them except in pandas.
+"""
+
+# The bytes by which any stream may expand.
 _FREE_BYTES: Final = 64 << 20
 
 # The bytes that each value counts besides its buffers, and each field or item of metadata.

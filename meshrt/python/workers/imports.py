@@ -23,8 +23,11 @@ from meshrt.python.workers.calls import uses_workers
 from meshrt.system.settings import NODE_ROLES, NODE_ROLES_ONLY
 from meshrt.values.panic import Panic
 
-# The time for the import of one package, in seconds.
 _IMPORT_TIMEOUT: Final = 300.0
+"""The trial import of each package for the workers, before `main` starts.
+
+Limit (python, seconds): The program exits with an error.
+"""
 
 Imports = tuple[tuple[str, tuple[str, ...]], ...]
 """The module and the dotted names of each of some declarations."""

@@ -15,8 +15,11 @@ from meshrt.process.sockets.reactor import NEVER, READ, WRITE, current_reactor
 
 _READ_SIZE: Final = 1 << 16
 
-# The time that a worker has for its `atexit` handlers and its threads, in seconds.
 _STOP_TIMEOUT: Final = 3.0
+"""The time in which a stopping worker joins its threads and runs its `atexit` handlers.
+
+Limit (python, seconds): The worker is killed.
+"""
 
 
 class Link:

@@ -22,20 +22,58 @@ _WINDOW: Final = 4
 # The delay of a pong which means that threads compete for the GIL.
 _CONTENDED: Final = 0.03
 
-# The time scales that the rules share. The document has a table of their uses.
 _SLOW: Final = 0.2
+"""The time without a pong after which a worker gets no new claims.
+
+If several attempts share the worker, one that then times out has lost its worker. An abandoned call
+is overdue after the same time.
+"""
+
 _STALL: Final = 1.0
+"""The time without a pong after which another worker takes the place of this one.
+
+A claim waits as long for a worker that is starting, and starts pause as long after a failed one.
+"""
+
 _GRACE: Final = 5.0
+"""The time in which an async Python call of a step can clean up after its cancellation.
+
+Limit (python, seconds): Its worker is stopped when the worker's other calls are over.
+
+An attempt beside an overdue call has as long to make its next call. No worker is killed sooner for
+a missing pong.
+"""
+
 _PATIENCE: Final = 30.0
+"""The time for which one call keeps the GIL or the asyncio loop from the other steps in its worker.
+For the GIL, their shortest `timeout:` lowers it, down to 5 s.
 
-# The limit for the set-up of a worker, and for the imports of a declaration.
+Limit (python, seconds): The worker is killed, and each of its steps runs again in a worker of its
+own.
+
+An idle worker stops after the same time, unless it is one of the shared workers for the cores, and
+a computation stops delaying the queue of exclusive claims.
+"""
+
 _START_TIMEOUT: Final = 600.0
+"""The set-up function of a worker, and its imports for one declaration.
 
-# The number of workers of each kind beyond one for each core.
+Limit (python, seconds): The worker is killed, and its calls fail.
+"""
+
 _EXTRA_WORKERS: Final = 30
+"""The workers beyond one for each core. Shared workers, those of `:process` calls and those of
+isolated steps count separately.
 
-# The bytes that a worker is expected to need, until one of its kind has imported its packages.
+Limit (python, workers): Further calls wait for a worker.
+"""
+
 _UNKNOWN_SIZE: Final = 512 << 20
+"""The memory that a node expects of each worker, until the first has imported its packages.
+
+Limit (python, bytes): Larger workers can exhaust the memory. Set `MESH_CORES` to the number that
+fit.
+"""
 
 
 class Limits(NamedTuple):

@@ -15,8 +15,13 @@ from typing import Any, Final
 
 from meshrt.python.calls.event_loop import ExpiringExecutor
 
-# All async calls share these threads, also for DNS. asyncio's default is 4 more than the cores.
 _EXECUTOR_THREADS: Final = 256
+"""The threads that the async calls of a worker share for `asyncio.to_thread` and DNS.
+
+Limit (python, threads): Further functions wait for a thread.
+
+asyncio's default is 4 more than the cores.
+"""
 
 
 class CallWork:

@@ -37,19 +37,38 @@ from meshrt.system.threads import ReentrantFuture
 _PING_INTERVAL: Final = 1.0
 _IDLE_PING_INTERVAL: Final = 15.0
 
-# The seconds after which an unanswered ping closes the connection. The cluster evicts a node that
-# hangs at about the same time, so its entities are available again when the client has moved.
 _PING_TIMEOUT: Final = 4.0
+"""The wait for a node's reply to a ping, which a client sends after 1 s of silence, or after 15 s
+without open requests.
 
-# The seconds for which a client that must move waits for the replies of its node.
+Limit (clients, seconds): The client closes the connection, and connects again.
+
+The cluster evicts a node that hangs at about the same time, so its entities are available again
+when the client has moved.
+"""
+
 _LEAVE_TIMEOUT: Final = 4.0
+"""The wait of a client for the replies of a node that is stopping.
 
-# The seconds for which `close` waits for open requests, and then for the connection to close.
+Limit (clients, seconds): The client moves to another node. Its unanswered requests to services
+raise `CallInDoubt`.
+"""
+
 _CLOSE_TIMEOUT: Final = 2.0
+"""The wait for open requests when a client disconnects or exits.
 
-# The first and the longest pause between two connection attempts, in seconds.
+Limit (clients, seconds): The requests fail, but may still take effect. Closing the connection can
+take as long again.
+"""
+
+# The first pause between two rounds of connection attempts, in seconds.
 _FIRST_PAUSE: Final = 0.02
+
 _MAX_PAUSE: Final = 1.0
+"""The pause after a client has failed to connect to all of its addresses.
+
+Limit (clients, seconds): The pause doubles from 20 ms up to this value, with jitter.
+"""
 
 # The shortest and the longest time between two checks of the timers, in seconds.
 _MIN_TICK: Final = 0.01
@@ -58,9 +77,14 @@ _MAX_TICK: Final = 1.0
 # The seconds in which a client that was suspended reads the replies that are waiting for it.
 _CATCH_UP: Final = 0.25
 
-# The seconds of suspension after which the connection is replaced. The node or a NAT device may
-# have dropped it without notice, and a ping would need 5 s to show that.
 _STALE_AFTER: Final = 40.0
+"""The time for which a client can be suspended, as on a sleeping laptop.
+
+Limit (clients, seconds): The client opens a new connection before its next request.
+
+The node or a NAT device may have dropped the connection without notice, and a ping would need 5 s
+to show that.
+"""
 
 _CLOSED: Final = "the client was closed"
 

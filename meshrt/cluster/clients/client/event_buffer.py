@@ -11,10 +11,17 @@ from meshrt.process.behaviours.group_relay import TOO_SLOW
 from meshrt.values.panic import Panic
 
 CAPACITY: Final = 100_000
-"""The default limit of unread messages."""
+"""The unread messages of a subscription to a group. In Python, `subscribe(capacity=…)` changes it.
+
+Limit (clients, messages): Further messages are dropped. Python raises `MessagesMissed` at the gap,
+and a Mesh client logs a warning.
+"""
 
 MAX_BYTES: Final = 16 << 20
-"""The limit of their size, if they are serialized."""
+"""The size of the unread messages of a client's subscription to a group.
+
+Limit (clients, bytes): Further messages are dropped, and the subscription reports a gap.
+"""
 
 
 class Gap(NamedTuple):

@@ -26,8 +26,11 @@ from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.values import Err, Ok
 lazy from meshrt.cluster.clients.client.groups import adopt_members
 
-# The seconds for which the start tries to reach a node.
 _CONNECT_TIMEOUT: Final = 5.0
+"""The wait of `Node.start_client` and `Node.start_client_from_env` for a node.
+
+Limit (clients, seconds): The function returns an error.
+"""
 
 
 class _ProgramClient:

@@ -34,16 +34,25 @@ from meshrt.cluster.wire.statuses import (
     UNKNOWN,
 )
 
-# The seconds for which a request outlasts its timeout once it is sent. The node's reply says
-# whether the request can have taken effect, which the client cannot know.
 _REPLY_GRACE: Final = 0.25
+"""The time for which a client awaits its node's reply after the timeout of a request.
+
+Limit (clients, seconds): The request raises `CallInDoubt`.
+
+The node's reply says whether the request can have taken effect, which the client cannot know.
+"""
 
 # A longer timeout, in seconds, would not fit into a message.
 _MAX_TIMEOUT: Final = 2.0**52
 
-# The bytes from which a request is large, and the bytes of those that are in flight together.
+# The bytes from which a request is large.
 _LARGE_REQUEST: Final = 32 << 10
+
 _LARGE_WINDOW: Final = 16 << 20
+"""The total size of a client's unanswered requests of 32 KiB or more.
+
+Limit (clients, bytes): Further large requests wait in the client, and small ones pass them.
+"""
 
 
 class Delivery(Enum):

@@ -47,9 +47,15 @@ from meshrt.system.settings import (
     TOKEN_FILE,
 )
 
-# The seconds for one connection attempt. A load balancer may pick a node that hangs, and a call's
-# default timeout must leave time for the next one.
 _DIAL_TIMEOUT: Final = 3.0
+"""One attempt of a client to connect to a node.
+
+Limit (clients, seconds): The client tries its next address. It never stops trying, but each request
+fails at its own timeout.
+
+A load balancer may pick a node that hangs, and a call's default timeout must leave time for the
+next one.
+"""
 
 _RANDOM: Final = secrets.SystemRandom()
 

@@ -22,7 +22,14 @@ lazy from meshrt.cluster.wire.transport import TlsConnection
 lazy from meshrt.process.core.process import Process
 
 BUDGET: Final = 256 << 20
-"""The bytes of a budget. The largest request takes a little over half of them."""
+"""A node's memory for the open requests and unsent replies of one token name, or of one client with
+the cookie.
+
+Limit (clients, bytes): Further requests wait. If unread replies take a quarter of it, or those of
+all clients take all of it, the node disconnects the client with the most.
+
+The largest request takes a little over half of it.
+"""
 
 # The bytes of a request's process, and of a decoded element.
 _REQUEST_SIZE: Final = 12 << 10

@@ -61,29 +61,54 @@ if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_operation
 
 MAX_REQUESTS: Final = 10_000
-"""The number of a client's open requests from which it is overloaded."""
+"""The open requests of one client, including its subscriptions.
+
+Limit (clients, requests): Further requests fail with `Overloaded`, which is `CallUnavailable` in
+Python.
+"""
 
 MAX_TOKEN_CONNECTIONS: Final = 1000
-"""The number of connections of one token name. Their buffers are not charged to its budget."""
+"""The connections of one token name to a node. They may also use at most half of the node's file
+descriptors.
+
+Limit (clients, connections): The node rejects further connections with that name.
+
+Their buffers are not charged to the token's budget.
+"""
 
 MAX_TOKEN_SCHEMA: Final = 256 << 10
-"""The size of a call schema from a client with a token. Its comparison blocks the node."""
+"""The description of all types that one call of a client with a token uses.
+
+Limit (clients, bytes): The call raises `PermissionDenied`.
+
+The comparison of this call schema blocks the node.
+"""
 
 SILENCE_TIMEOUT: Final = 60.0
-"""The seconds after which a client that sends nothing is disconnected.
+"""The time for which a client sends nothing, or finds no room for its requests on a node.
+
+Limit (clients, seconds): The node closes the connection.
 
 This also limits the time for which a request can be on its way, so it must stay well below the time
 for which an entity keeps a client's replies.
 """
 
 READ_TIMEOUT: Final = 10.0
-"""The seconds after which a client is disconnected if its connection stays full and idle."""
+"""The time for which a client with over 1 MiB of unread replies reads nothing.
+
+Limit (clients, seconds): The node closes the connection.
+"""
 
 # The acknowledgements of a client that count between two checks. Each one goes to all members.
 _MAX_ACKNOWLEDGEMENTS: Final = 5
 
-# The seconds for which a stopping node waits for its clients to move, and between two checks.
 _DRAIN_TIMEOUT: Final = 5.0
+"""The wait of a stopping node for its clients to move to other nodes.
+
+Limit (clients, seconds): The node closes their connections.
+"""
+
+# The seconds between two checks of the clients.
 _CHECK_INTERVAL: Final = 1.0
 
 # The further charge for a token's message until the scheduler has reached it. A flood would

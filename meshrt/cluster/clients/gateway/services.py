@@ -43,7 +43,10 @@ lazy from meshrt.cluster.wire.type_versions import difference
 Steps = Generator[Any, Any, Any]
 
 MAX_UNREAD_EVENTS: Final = 8 << 20
-"""The bytes that a client may leave unread before its subscriptions pause."""
+"""The data that a node has queued for a client with subscriptions to groups.
+
+Limit (clients, bytes): The node drops further messages of these groups, and reports a gap.
+"""
 
 _SUBSCRIBE: Final = Action("group", "", "subscribe")
 _PUBLISH: Final = Action("group", "", "publish")

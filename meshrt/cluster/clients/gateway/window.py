@@ -12,8 +12,15 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 INITIAL_CREDIT: Final = 32
+"""The number of calls that may start at once, at first and after a large reply."""
+
 MAX_CREDIT: Final = 256
-"""The number of calls that may start at once: at first or after a large reply, and at most."""
+"""The entity calls and reads of watches that a node starts at once for one token name, or for one
+client with the cookie.
+
+Limit (clients, calls): Further calls wait for replies, or start gradually. The number begins at 32,
+and grows while the replies are small.
+"""
 
 TICK: Final = 0.02
 """The seconds between two calls of `Window.tick` while calls wait."""
