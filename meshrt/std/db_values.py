@@ -72,7 +72,8 @@ def sqlite_query_now(db: Database, sql: str, params: List) -> Variant:
 def sqlite_query(me: Process, db: Handle, sql: str, params: List) -> _Running:
     """Run a query like `Sqlite.query`, with a `DbValue` for each parameter and each column.
 
-    A BLOB is read as `Binary`, NULL as `Null`, and any other value as `Text`.
+    A BLOB is read as `Binary`, NULL as `Null`, and any other value as `Text`. Where no type is
+    expected, `Text` and `Binary` belong to `Frame`, so write `DbValue.Text`.
 
     Example: Sqlite.query_values(db, "SELECT ? AS a, 7 AS b", [Null])
              # => Ok([%{"a" => Null, "b" => Text("7")}])
@@ -95,7 +96,8 @@ def pg_execute(me: Process, conn: Handle, sql: str, params: List) -> _Running:
 def pg_query(me: Process, conn: Handle, sql: str, params: List) -> _Running:
     """Run a query like `Pg.query`, with a `DbValue` for each parameter and each column.
 
-    A `bytea` is read as `Binary`, NULL as `Null`, and any other value as `Text`.
+    A `bytea` is read as `Binary`, NULL as `Null`, and any other value as `Text`. Where no type is
+    expected, `Text` and `Binary` belong to `Frame`, so write `DbValue.Text`.
 
     Example: Pg.query_values(conn, "SELECT crop FROM beds WHERE id = $1", [Text("1")])
              # => Ok([%{"crop" => Text("leek")}])

@@ -100,9 +100,16 @@ def on_delete(router: Router, pattern: str, handler: Callable[..., Any]) -> Rout
 def static(router: Router, prefix: str, folder: str) -> Router:
     """Add a route that serves the static files in `folder` under the path `prefix`.
 
-    A request for a directory serves its `index.html`. The route sets `Content-Type`, and supports
-    range requests and conditional requests. Browsers revalidate each file before each use, unless
-    middleware sets `Cache-Control`. Names that start with a dot are hidden, except `.well-known`.
+    A request for a directory is redirected to its path with a final slash, which serves
+    `index.html`. A path with `%2F` gets 404. Names that start with a dot are hidden, except
+    `.well-known` at the top. `folder` can be a symbolic link that a deployment replaces while the
+    server runs. Caching and ranges work as for `HTTP.file`.
+
+    The extension determines `Content-Type`. A file without one is `application/octet-stream`, but
+    `apple-app-site-association`, `oauth-authorization-server` and `openid-configuration` are JSON.
+
+    If middleware protects some of the files, note that a file can have several paths: through
+    `index.html`, a symbolic link or a case-insensitive file system.
 
     Example: HTTP.static(router, "/assets", "public")
     """
@@ -115,7 +122,18 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 def file(path: str) -> Response:
     """Create a response that sends a file. The status is 404 if the file does not exist.
 
-    The status is 503 if no file descriptor is free. Caching works as for `HTTP.static`.
+    The status is 503 if no file descriptor is free. Never build `path` from a request.
+
+    The response has `Cache-Control: no-cache`, so a browser revalidates its copy before each use.
+    For a file with a version in its name, set your own `Cache-Control`. Each header that you set
+    replaces the default, and `Expires` also removes `no-cache`.
+
+    The `ETag` is a hash of the content, so it is the same on every node. The compressed file has
+    another tag. `Last-Modified` is omitted if it is in the future or before 2 January 1980, as in
+    reproducible images.
+
+    Preconditions and single ranges follow RFC 9110, section 13.2.2, and invalid dates are ignored.
+    `If-Modified-Since` gets 304 only for an equal date, because an older file may be a rollback.
 
     Example: HTTP.on_get(router, "/", fn _ -> HTTP.file("public/index.html") end)
     """
@@ -131,8 +149,9 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
     """Create a streaming response, for example for server-sent events.
 
     `function` receives a write function, which sends a string, blocks while the client is slow, and
-    returns whether the client is still connected. If the client disconnects, the process exits,
-    even if it is waiting for a message.
+    returns whether the client is still connected. If the client disconnects, the process exits
+    within 6 seconds, even if it is waiting for a message. That closes the sockets that it has
+    opened.
 
     Example: HTTP.stream(200, %{}, fn write -> write("one\\n") and write("two\\n") end)
     """
@@ -203,11 +222,18 @@ def idempotency_key(request: Request, user: object) -> str:
     """Return an id for the request's `Idempotency-Key` header, scoped to a user.
 
     Pass it as the `id:` of a call or a cast, or to `Workflow.start`, so that a repeated request
-    takes effect once. `user` is a stable name or number of the authenticated user. Different users
-    never get the same id.
+    takes effect once. `user` is a stable name or number of the authenticated user, or another value
+    with `Display`. Different users never get the same id.
 
-    The key has 1 to 255 printable ASCII characters, and may be quoted. If it is missing or invalid,
-    the handler stops, and the client gets status 400 with the cause.
+    The key has 1 to 255 printable ASCII characters. It may be quoted, and must be if it has a comma
+    or a quote. If the header is missing, repeated or invalid, the handler stops, also inside
+    `Service.attempt`. Middleware and the client then get status 400 with the cause. In a job or
+    another process, that failure is an ordinary panic, so get the id first.
+
+    The id is `USER/KEY`, and this format will not change, so do not give other ids that form. The
+    user is percent-encoded, except for ASCII letters, digits, spaces and `-._~@+:|=`. If it then
+    exceeds 128 characters, it becomes `#` and its SHA-256 hash in hexadecimal. The key is not
+    encoded.
 
     Example: HTTP.idempotency_key(request, "ann")  # => "ann/a1"
     """

@@ -105,6 +105,10 @@ def create_index(me: Process, pool: Pool, table: str, columns: List, options: st
     existing index is on another table or on other columns. For a unique index, it also returns
     `Err` if the existing one is not unique, or has another condition.
 
+    The default name is `idx_TABLE_COLUMNS`, shortened with a hash if it exceeds 63 bytes.
+    PostgreSQL truncates any other name at that length. Two indexes can thus get the same name, as
+    can those on the column `a_b` and on the columns `a` and `b`.
+
     Example: Migration.create_index(pool, "beds", ["width:desc"], "where:width > 0")?
     """
     try:

@@ -27,6 +27,9 @@ def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
     another process. It closes on `Pg.close`, or when no process refers to it. An `Err` never
     contains the password.
 
+    The connection sends a TCP keepalive after 60 idle seconds, so that routers do not drop it. The
+    option `keepalives_idle` changes that time.
+
     Example: let conn = Pg.connect("postgres://ada@localhost/shop")?
     """
     result: Any = yield from open_session(me, url)
@@ -54,6 +57,11 @@ def execute(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any,
     `params` provides the values for `$1`, `$2` and so on, of any type that `Sql.value` accepts. A
     server error is an `Err` with five tab-separated fields: SQLSTATE, constraint, table, column and
     message.
+
+    A list of Strings or DateTimes takes its type from the statement, so it can hold UUIDs or the
+    labels of an enum. That type must be an array, so pass `Json.encode(list)` for `json` and
+    `jsonb`. Any other list has the type of its literal, such as `integer[]` for small Ints. Add a
+    cast where the server needs another type, as in `ids @> $1::bigint[]`.
 
     Example: Pg.execute(conn, "DELETE FROM beds WHERE crop = $1", ["leek"])  # => Ok(1)
     """

@@ -23,8 +23,10 @@ def open_(
     most `timeout_ms` milliseconds. `url` is a PostgreSQL URL as for `Pg.connect`, or `sqlite:`
     followed by a file path. A `sqlite::memory:` pool has a single connection.
 
-    A connection that has been idle for 5 seconds gets a health check before use. If the network has
-    dropped it, the pool replaces it within the same timeout.
+    A connection that has been idle for 5 seconds gets a health check before use. If the server has
+    not answered after one second, or after a quarter of the timeout if that is shorter, the pool
+    opens a replacement, and closes the connections that have been idle for longer. If that fails,
+    it waits for the check until the timeout, so a slow server keeps its connections.
 
     Example: let pool = Pool.open("sqlite::memory:", 1, 1, 1000)?
     """

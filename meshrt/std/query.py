@@ -405,8 +405,8 @@ def order_by_raw(query: Query, sql: str) -> Query:
 def limit(query: Query, count: int | None) -> Query:
     """Limit the result to `count` rows.
 
-    If `count` is negative, `Repo` returns `Err` for the query. Only a negative literal in the call,
-    such as `-1`, removes the limit.
+    If `count` is negative, `Repo` returns `Err` for the query, and for a query that has it as a
+    subquery. Only a negative literal in the call, such as `-1`, removes the limit.
 
     Example: Query.from("t") |> Query.limit(5)  # prints as SELECT * FROM "t" LIMIT 5
     """
@@ -417,8 +417,8 @@ def limit(query: Query, count: int | None) -> Query:
 def offset(query: Query, count: int | None) -> Query:
     """Skip the first `count` rows of the result.
 
-    If `count` is negative, `Repo` returns `Err` for the query. Only a negative literal in the call,
-    such as `-1`, removes the offset.
+    If `count` is negative, `Repo` returns `Err` for the query, and for a query that has it as a
+    subquery. Only a negative literal in the call, such as `-1`, removes the offset.
 
     Example: Query.from("t") |> Query.offset(5)  # prints as SELECT * FROM "t" OFFSET 5
     """

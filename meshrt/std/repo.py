@@ -425,10 +425,11 @@ def execute_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
 )
 @preemptible_in_callback
 def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
-    """Run `function` in a transaction, passing it a dedicated connection for the `Pg` functions.
+    """Run `function` in a transaction, passing it a connection for the `Repo` and `Pg` functions.
 
     The transaction commits if the function returns `Ok`, and rolls back if it returns `Err` or
-    panics. The function panics if it uses `pool` instead of its connection.
+    panics. The function panics if it uses `pool` instead of its connection. Passing the connection
+    to `Repo.transaction` starts a nested transaction, which can roll back alone.
 
     Example: Repo.transaction(pool, fn tx -> Pg.execute(tx, "DELETE FROM beds", []) end)  # => Ok(2)
     """
@@ -448,6 +449,15 @@ def insert_changeset(me: Process, pool: Pool, table: str, changeset: Changeset) 
 
     Returns `Err(changeset)` without inserting if the changeset has errors or no changes. If the
     database rejects the row, its error is added to the returned changeset.
+
+    A unique violation is `has already been taken`, under the column, or the columns joined by `_`.
+    For an index with an expression, it is under `_base`. `NOT NULL` is `can't be blank`, under the
+    column. `REFERENCES` is `does not exist`, under the column in PostgreSQL and under `_base` in
+    SQLite. Any other failure is logged, and is `database error` under `_base`.
+
+    Under row-level security, PostgreSQL does not report the columns of a key. The field then comes
+    from the default name of the index or constraint, and is `_base` if the name has another form or
+    may have been shortened.
 
     Example: let changes = Changeset.cast(%{}, %{"crop" => "rice"}, [:crop])
              Repo.insert_changeset(pool, "beds", changes).unwrap().get("id")  # => "3"

@@ -25,9 +25,15 @@ def method(request: Request) -> str:
 def path(request: Request) -> str:
     """Return the path without the query string, in the canonical spelling that chose the route.
 
-    The path is percent-encoded, with upper-case digits and only where necessary, so `/caf%c3%a9`
-    and `//%63afé` are both `/caf%C3%A9`. It has no final slash if the route ignores one, as
-    `/users/:id` does.
+    Letters, digits and `-._~!$&'()*+,:;=@` have no escape, and every other byte has one in upper
+    case. Repeated slashes count as one, so `/caf%c3%a9` and `//%63afé` are both `/caf%C3%A9`. The
+    access log and traces have the same spelling. A path with the segment `.` or `..` gets 400.
+
+    A route with parameters and no wildcard ignores a final slash. The path then loses it, and the
+    route is chosen again, so `/users/login/` reaches `/users/login` rather than `/users/:id`.
+
+    An encoded slash does not separate segments. In a wildcard route, split the path at `/` before
+    you call `Url.decode`, whose result can contain a slash, a backslash or NUL.
 
     Example: Request.path(request)  # => "/users/7"
     """
@@ -96,8 +102,9 @@ def header(request: Request, name: str) -> Variant:
 def query(request: Request, name: str) -> Variant:
     """Return the decoded value of a query parameter, or `None` if it is absent.
 
-    `+` is a space, and a name without `=` has the value `""`. If the name is repeated, the last
-    value wins. If the value is not UTF-8, the handler stops and the server responds with 400.
+    The name and the value are decoded once. `+` is a space, a `%` that starts no escape is text,
+    and a name without `=` has the value `""`. If the name is repeated, the last value wins. If the
+    value is not UTF-8, the handler stops and the server responds with 400.
 
     Example: Request.query(request, "page")  # => Some("2")
     """
@@ -119,8 +126,10 @@ def query_params(request: Request) -> Map:
 def param(request: Request, name: str) -> Variant:
     """Return the decoded path segment that matched `:name` in the route, or `None`.
 
-    `+` is a plus. The server responds with 400, without calling the handler, if a parameter is `.`
-    or `..`, or contains a slash, a backslash, NUL or invalid UTF-8.
+    The segment is decoded once, so `%2540` is `%40`. `+` is a plus, and a `%` that starts no escape
+    is text. The server responds with 400 if a parameter is `.` or `..`, or contains a slash, a
+    backslash, NUL or invalid UTF-8. Such a request passes through the middleware without
+    parameters, and its handler does not run.
 
     Example: Request.param(request, "id")  # => Some("7")
     """

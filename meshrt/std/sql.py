@@ -16,13 +16,18 @@ lazy from meshrt.values.calendar.civil import Instant
 def value(value: str) -> str:
     """Return the parameter for a typed value, to put it into a `List<String>` or a map.
 
-    The value is a String, Int, Float, Decimal, Bool, DateTime or Bytes, an Option of one, or a
-    list of those. The functions that take parameters apply this conversion themselves to their
+    The value is a String, Int, Float, Decimal, Bool, DateTime or Bytes, an Option of one, or a list
+    of those. The functions that take parameters apply this conversion themselves to their
     arguments, and to the items of a list or map that is written in the call.
+
+    A function of your own that passes its parameters on takes Strings, so its caller converts the
+    other values. A parameter without an annotation also counts as a String, so write `ids ::
+    List<Int>` for a list.
 
     A list is one parameter, of any length. PostgreSQL receives an array, as in `id = ANY($1)`.
     SQLite receives JSON, as in `id IN (SELECT value FROM json_each($1))`. Panics if the items of a
-    list were converted from different types, or from lists.
+    list were converted from different types, or from lists. A String or an item that contains NUL
+    makes the statement return `Err`.
 
     Example: Sql.value(true)  # => "true"
     """

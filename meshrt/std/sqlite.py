@@ -76,6 +76,15 @@ def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, A
     SQLite's message. Multiple statements are an error, and so is a parameter that cannot be
     compared with its operand.
 
+    A list must be the value of a column in `VALUES` or `SET`, the operand of `IS NULL`, or the
+    first argument of `json`, `json_each`, `json_tree`, `json_array_length`, `json_extract`,
+    `json_type` or `json_valid`. `json_each` returns a Decimal as text. It returns Bytes as
+    hexadecimal text, so select `unhex(value)`, which needs SQLite 3.41.
+
+    Mesh converts the items to the type of the column in `column IN (SELECT value FROM
+    json_each(?))` and its `NOT IN` form. Elsewhere, `1` does not equal `'1'`, so pass items of the
+    column's type.
+
     Example: Sqlite.execute(db, "CREATE TABLE teas (name TEXT)", [])?
     """
     return (yield from db.execute(me, sql, params.to_python()))

@@ -1,4 +1,4 @@
-"""`WsClient`: a WebSocket client that a process polls with `recv`. The guide teaches `Ws.connect`.
+"""`WsClient`: a WebSocket client that a process polls with `recv`. Prefer `Ws.connect`.
 
 Options and connections are Int handles. Each setter modifies the options and returns their handle.
 """
