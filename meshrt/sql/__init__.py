@@ -22,4 +22,7 @@ changeset                      validation of input
 constraint_errors              constraint violations as changeset errors
 orm, preload                   statements built from column names, and preloading of associations
 instrument, spans              the events of statements, and their tracing
+
+Code that executes statements depends only on `database`, so it works with both drivers.
+`tests/properties/test_sql_databases.py` compares random statements in both databases.
 """

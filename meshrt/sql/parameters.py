@@ -2,6 +2,10 @@
 
 The compiler inserts a call of `to_parameter` where a library function accepts an SQL value. It
 omits the call for an Int or Float that goes straight to a driver.
+
+A typed parameter is a String of the class `Typed`, which PostgreSQL receives with its OID. A list
+is also a `Typed`, whose text is JSON, so it can be sent and recorded like any other parameter.
+`postgres.arrays` and `sqlite.lists` convert it for their databases.
 """
 
 lazy import json

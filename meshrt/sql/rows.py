@@ -2,6 +2,9 @@
 
 The map is deferred: it holds the driver's values until the program reads it as a map.
 `deriving(Row)` takes those values directly, so a number reaches a struct without becoming text.
+
+That applies to integers and to SQLite's floats. PostgreSQL's other types arrive as text, because a
+row must keep the server's spelling.
 """
 
 from functools import lru_cache

@@ -4,6 +4,17 @@ A reply to one client is written at once. A publication only appends its bytes t
 connection, and adds the connection to the open *batch*. When the sender's turn is over, the batch
 writes each connection once, in short time slices. Ten publications to 10,000 sockets thus need ten
 encodings and 10,000 system calls. Each connection has a single queue, which keeps the order.
+
+Other messages join a batch only in the cases that suggest a fan-out: the message is large, the turn
+has already written many, or many processes are runnable. Output that waits for a batch is `unsent`,
+but the peer is not `behind` by it, so it starts no timeout and causes no disconnect.
+
+The queues refer to the encoded bytes. A slow client has its own copy only of short messages, and of
+one joined write. TLS still encrypts for each client, but holds only one record. `Ws.connect` has
+its own queue, and takes no part in batches.
+
+Queuing cannot be preempted, so a publisher is preempted only between two publications. Publications
+that arrive in one read from another node, or that one commit releases, are queued without a break.
 """
 
 from collections import deque

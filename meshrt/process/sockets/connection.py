@@ -3,6 +3,9 @@
 Reading pauses while the application does not need more input, which limits how far a client can
 send ahead. Output that the socket does not accept immediately is buffered until the socket is
 writable again. The buffer refers to large data instead of copying it, so connections can share it.
+
+A graceful close lingers, so that the client can read the last response. A close that discards
+output is always a reset, so that the peer cannot mistake it for the end of the data.
 """
 
 import socket

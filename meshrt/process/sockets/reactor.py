@@ -6,6 +6,9 @@ runs the processes that become runnable within the same iteration of Trio's loop
 registered once and are level-triggered.
 
 On systems without `epoll`, each socket has its own Trio task. This is slower but behaves the same.
+
+Connections have no timers. Instead, the reactor checks the `due` time of each handler once a
+second. An exception in a handler is logged, and closes only its connection.
 """
 
 import select

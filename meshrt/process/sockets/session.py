@@ -7,7 +7,9 @@ A `Session` connects a `Transport`, which does the I/O, to the *owner*, a proces
 
 The *socket* is an ordinary process, so links, monitors, groups, timers and other nodes need no
 special case. Its mailbox queues nothing, but passes each frame to the transport. The process itself
-only calls `wrap`, which is user code and may wait or panic.
+only calls `wrap`, which is user code and may wait or panic. If `wrap` is a constructor and the
+owner is waiting, the reactor hands it the frame directly. Otherwise the owner gets a mailbox that
+counts unread frames and resumes reading.
 
 A transport creates a session, and sets its owner with `start` on a server, or with `own` on a
 client. It then calls `receive` for each message, and `end` when no more can arrive. The owner gets

@@ -1,4 +1,7 @@
-"""A single HTTP request and its response, with timeouts and size limits."""
+"""A single HTTP request and its response, with timeouts and size limits.
+
+The overall timeout is a Trio cancel scope. Killing the process cancels the request in the same way.
+"""
 
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing

@@ -1,4 +1,9 @@
-"""Connection pools and TLS."""
+"""Connection pools and TLS.
+
+A `Pool` holds a pool of `httpcore2` for each scheme and proxy. Only those for HTTPS load the
+system's certificates, and the others trust none. It follows redirects itself, so that each hop has
+the limits and rules of the first.
+"""
 
 import logging
 import re

@@ -6,6 +6,10 @@ idle connections open for a grace period, and answers with `Connection: close`.
 
 Envoy's drain time and nginx's `keepalive_min_timeout` have the same purpose. Go's `Server.Shutdown`
 closes idle connections at once, and relies on clients that retry.
+
+The connections are polled, so that handling a request needs no bookkeeping for the shutdown. Each
+one that is announced as closing gets a lingering close, because a reset could discard the unread
+response.
 """
 
 import signal

@@ -1,4 +1,10 @@
-"""Conditional requests (RFC 9110, section 13) and range requests (section 14), without I/O."""
+"""Conditional requests (RFC 9110, section 13) and range requests (section 14), without I/O.
+
+The headers of a GET or HEAD request are evaluated in the order of section 13.2.2. First, `If-Match`
+or else `If-Unmodified-Since` can cause 412. Next, `If-None-Match` or else `If-Modified-Since` can
+cause 304. Last, a single `Range` of a GET request causes 206, unless `If-Range` has neither the
+current tag nor the current date.
+"""
 
 import re
 from datetime import UTC

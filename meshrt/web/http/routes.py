@@ -4,6 +4,10 @@ Exact patterns take precedence over patterns with parameters, and those over pat
 `/*`, regardless of the order of registration. Patterns and paths are compared in their canonical
 spelling (see `targets`), which is also the one that middleware sees. Two requests with the same
 method and the same `Request.path` therefore have the same route.
+
+`Routes` composes the handlers and the middleware when the server starts. For each method, it has a
+map of the exact paths and one regular expression for all other routes. Paths vary, so nothing is
+cached by path.
 """
 
 import re

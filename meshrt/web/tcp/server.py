@@ -1,4 +1,11 @@
-"""The TCP server: its listener and its graceful shutdown."""
+"""The TCP server: its listener and its graceful shutdown.
+
+`start` runs in a short-lived process for each connection.
+
+A shutdown sends `Close` only to the owners of a server's sockets, because requests in flight and
+`terminate` blocks may need a client's. The reactor waits for the output of those after all
+processes have exited (`Reactor.before_close`).
+"""
 
 import ssl
 from collections.abc import Callable, Generator
