@@ -8,7 +8,12 @@ from meshc.syntax.tree import Module, Span
 
 CODE = "P0001"
 PREFIX = "Parse error: "
+
 MAX_ERRORS = 20
+"""The syntax errors that are reported for one file.
+
+Limit (language, errors): Later errors appear once you have fixed the earlier ones.
+"""
 
 
 class SyntaxErrors:

@@ -27,8 +27,14 @@ from meshc.syntax.token_kinds import (
     OPERATORS,
 )
 
-# The maximum nesting depth of interpolations. The layout pass uses the same limit.
 NESTING_LIMIT = 256
+"""The nesting of blocks and brackets, and that of string interpolations.
+
+Limit (language, levels): The file has a syntax error (P0001).
+
+The layout pass uses the limit for blocks and brackets.
+"""
+
 # The lexer stops after this many unterminated strings.
 _UNCLOSED_LIMIT = 8
 # The label of every error about a reserved word in place of a name.

@@ -32,8 +32,13 @@ lazy from meshrt.system.service_manager import ServiceManager
 lazy from meshrt.system.tracing_switch import is_tracing
 lazy from meshrt.web.http.admin import open_port
 
-# The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
+"""The depth of recursion in a program that uses no processes. Tail calls do not count.
+
+Limit (language, calls): The program panics with `stack overflow`.
+
+Frames of compiled code use no C stack, so only memory bounds their number.
+"""
 
 
 def start(

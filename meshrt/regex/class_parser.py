@@ -14,8 +14,14 @@ lazy from meshrt.regex.reader import PatternReader
 __mesh_preemptible__ = True
 
 _OPERATORS = ("&&", "--", "~~")
-# RE2 needs up to 0.2 ms for each property of a class, and cannot be preempted.
+
 _MAX_PROPERTIES = 250
+"""The Unicode properties in one character class of a regular expression.
+
+Limit (library, properties): The pattern is invalid.
+
+RE2 needs up to 0.2 ms for each property of a class, and cannot be preempted.
+"""
 
 
 def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharSet, bool]:

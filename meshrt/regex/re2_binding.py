@@ -6,8 +6,13 @@ lazy from meshrt.regex.re2_types import Compiled, Span
 
 __mesh_preemptible__ = True
 
-# The size limit of a compiled pattern in bytes, the same as in Rust's `regex` crate.
 _LARGEST = 10 << 20
+"""The compiled form of a regular expression, which grows with its repetition counts.
+
+Limit (library, bytes): The pattern is invalid.
+
+Rust's `regex` crate has the same limit.
+"""
 
 # The anchor of each search, which takes long to look up in the binding.
 _unanchored: object = None

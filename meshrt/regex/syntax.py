@@ -14,8 +14,24 @@ __all__ = ["RegexSyntaxError", "parse"]
 __mesh_preemptible__ = True
 
 _MAX_DEPTH = 120
+"""The nesting of groups in a regular expression.
+
+Limit (library, levels): The pattern is invalid.
+"""
+
 _MAX_LENGTH = 100_000
+"""The length of a regular expression.
+
+Limit (library, characters): The pattern is invalid: `Regex.compile` returns an `Err`, and a literal
+is a compile error.
+"""
+
 _MAX_STACKED_REPETITIONS = 8
+"""The repetition operators in a row in a regular expression, as in `a{2}{3}`.
+
+Limit (library, operators): The pattern is invalid.
+"""
+
 _LARGEST_COUNT = 0xFFFF_FFFF
 _FLAGS = {"i": "fold", "m": "lines", "s": "dot_all", "U": "swap", "u": "unicode", "x": "verbose"}
 _NAME_START = frozenset("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_")

@@ -25,10 +25,19 @@ OUT_OF_BOUNDS = "byte index out of bounds"
 _GZIP = 31
 _INVALID_GZIP = "invalid gzip data"
 
-# The default limit for decompressed data. Without one, 16 MiB of input can expand to 16 GiB.
 _MAX_UNPACKED = 256 << 20
+"""The result of `Bytes.gunzip`, unless its second argument sets another limit.
+
+Limit (library, bytes): It returns an `Err`.
+
+Without a limit, 16 MiB of input can expand to 16 GiB.
+"""
 
 _MAX_REPEATED = 256 << 20
+"""The result of `Bytes.repeat`.
+
+Limit (library, bytes): It returns an `Err`.
+"""
 
 # zlib copies the input that follows a gzip member. With large chunks, a file of many members would
 # take quadratic time.

@@ -14,6 +14,11 @@ _ALPHABET = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 _VALUES = {digit: value for value, digit in enumerate(_ALPHABET)}
 
 _MAX_BYTES = 1 << 16
+"""The data that is converted to or from Base58.
+
+Limit (library, bytes): `Bytes.to_base58` panics, and `Bytes.from_base58` returns an `Err`.
+"""
+
 _TOO_LONG = f"base58 data has more than {_MAX_BYTES} bytes"
 
 # Up to this many digits, a loop is faster than splitting the number.

@@ -12,6 +12,10 @@ _DIVISION_BY_ZERO = "division by zero"
 _INVALID_MODE = "invalid rounding mode"
 
 _MAX_SCALE_DIFFERENCE = 38
+"""The difference between the two scales of `Checked.rescale`.
+
+Limit (library, digits): It returns an `Err`.
+"""
 
 type _Rounding = Callable[[int, int], bool]
 

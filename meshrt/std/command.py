@@ -16,8 +16,12 @@ from meshrt.values import Err, List, Ok, Variant
 
 __mesh_preemptible__ = True
 
-# Seconds between SIGTERM and SIGKILL when the process that waits for a program is killed.
 _KILL_DELAY = 2
+"""The time that a program of `Command` has to exit after SIGTERM, which it gets if the waiting
+process is killed.
+
+Limit (library, seconds): The program gets SIGKILL.
+"""
 
 
 def run_now(program: str, arguments: List) -> Variant:

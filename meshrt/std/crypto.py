@@ -23,10 +23,25 @@ __mesh_preemptible__ = True
 _MEMORY_KIB = 64 << 10
 _PASSES = 3
 
-# A hash specifies the cost of its own verification, and may come from an attacker.
 _MAX_MEMORY_KIB = 256 << 10
+"""The memory that a hash can require of `Crypto.verify_password`.
+
+Limit (library, KiB): The call panics.
+
+A hash specifies the cost of its own verification, and may come from an attacker.
+"""
+
 _MAX_PASSES = 16
+"""The passes that a hash can require of `Crypto.verify_password`.
+
+Limit (library, passes): The call panics.
+"""
+
 _MAX_LANES = 16
+"""The parallelism that a hash can require of `Crypto.verify_password`.
+
+Limit (library, lanes): The call panics.
+"""
 
 # The salt has 8 to 64 bytes and the digest 16 to 64. A shorter digest could match by chance.
 _PHC = (

@@ -10,7 +10,17 @@ from meshrt.values import Err, Variant
 __mesh_preemptible__ = True
 
 _MAX_LENGTH = 1 << 16
+"""The data of one `File.read_bytes` or `File.write_bytes` with an offset.
+
+Limit (library, bytes): The call returns an `Err`. The forms without an offset have no limit.
+"""
+
 _MAX_END = 16 << 20
+"""The part of a file that `File.read_bytes` and `File.write_bytes` can reach with an offset.
+
+Limit (library, bytes): The call returns an `Err`.
+"""
+
 _INVALID_RANGE = "invalid binary file range"
 
 

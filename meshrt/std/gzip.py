@@ -7,6 +7,10 @@ from meshrt.values import Err, Ok, Variant
 __mesh_preemptible__ = True
 
 _MAX_SIZE = 16 << 20
+"""The input of `Gzip.encode`, and the result of `Gzip.decode`.
+
+Limit (library, bytes): The call returns an `Err`. `Bytes.gzip` and `Bytes.gunzip` accept more.
+"""
 
 
 @mesh("Gzip.encode", "(Bytes) -> Result<Bytes, String>", parks=True, reads=True)

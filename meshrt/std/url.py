@@ -22,7 +22,13 @@ _INVALID_BYTES = {0xDC00 + byte: _ESCAPES[byte] for byte in range(128, 256)}
 
 # The scheme and the authority. urlsplit normalizes the host, which can take quadratic time.
 _HEAD = re.compile(r"(?:[^/?#]*//)?[^/?#]*")
+
 _MAX_HEAD = 4096
+"""The part of a URL before its path.
+
+Limit (library, characters): `Url.parse` returns an `Err`.
+"""
+
 _INVALID_URL = "invalid URL"
 
 

@@ -20,8 +20,13 @@ _MAX_PLACES = 10**17
 _USUAL_PLACES = 19
 
 MAX_PARSED_LENGTH = 150_000
-"""The length of the longest number that is parsed, in characters. Arithmetic cannot be preempted,
-and a division of such numbers takes about 100 ms. Every PostgreSQL `numeric` fits."""
+"""The length of a `Decimal` that is parsed from text.
+
+Limit (library, characters): `String.to_decimal` returns `None`, and `Json.decode` returns an `Err`.
+
+Arithmetic cannot be preempted, and a division of such numbers takes about 100 ms. Every PostgreSQL
+`numeric` fits.
+"""
 
 
 class _Exact:

@@ -2,8 +2,15 @@
 
 from meshc.lower.core import Lowerer, Statements
 
-# Each `elif` adds a nesting level, and Python's compiler fails at a depth of about 1,000.
 MAX_ELIF_CHAIN = 150
+"""The functions of one module that tail-call each other in a cycle.
+
+Limit (language, functions): The calls use stack space, like any other recursion.
+
+This is the length of the longest `elif` chain in generated code. Each `elif` adds a nesting level,
+and Python's compiler fails at a depth of about 1,000.
+"""
+
 # With at least this many cases, a dict lookup or binary search is faster than an `elif` chain.
 MIN_TABLE_CASES = 9
 

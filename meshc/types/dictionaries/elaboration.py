@@ -89,7 +89,12 @@ _UNKNOWN = TVar(GENERIC)
 """A type that a use leaves open. Its dictionaries are the defaults."""
 
 _MAX_SIZE = 2000
-"""The limit on the terms in a dictionary's types. It also ends an infinite chain of them."""
+"""The size of a type for which generic code selects an `impl`.
+
+Limit (language, parts): The compiler reports E0002.
+
+The limit counts the terms in a dictionary's types. It also ends an infinite chain of dictionaries.
+"""
 
 
 def elaborate(cx: Context) -> None:

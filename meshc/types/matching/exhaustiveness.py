@@ -14,8 +14,14 @@ from meshc.types.matching.normalized_patterns import Shape, Shapes
 from meshc.types.terms.print import show
 from meshc.types.terms.term import BOOL, ERROR, TVar, Type, prune
 
-# The step limit for one match. Only contrived matches come near it.
 _LIMIT = 50_000
+"""The work of checking that one match is exhaustive.
+
+Limit (language, steps): The compiler warns (E0012) that the match is too complex to check. Add a
+`_` arm.
+
+Only contrived matches come near it.
+"""
 
 
 def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:

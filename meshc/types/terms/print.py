@@ -24,8 +24,14 @@ from meshc.types.terms.term import (
     without_instance,
 )
 
-# Truncate the output, because inferred types can be exponentially larger than the program.
 _MAX_LENGTH = 400
+"""The length of a type in a message of the compiler.
+
+Limit (language, characters): The rest of the type is omitted.
+
+Inferred types can be exponentially larger than the program.
+"""
+
 _MAX_SIGNATURE_LENGTH = 100_000
 
 _Name = Callable[[TCon], str]

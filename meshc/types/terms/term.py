@@ -475,6 +475,10 @@ class TypeTooLarge(Exception):
 
 
 _MAX_TYPE_SIZE = 20_000
+"""The size of an inferred type.
+
+Limit (language, parts): The compiler reports E0002. Define a struct for the repeated part.
+"""
 
 
 def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:

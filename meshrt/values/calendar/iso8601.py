@@ -16,8 +16,13 @@ lazy from meshrt.values.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 
-# This leaves room for any real fraction of a second, and bounds the work for hostile input.
 _MAX_LENGTH = 1000
+"""The length of a timestamp in ISO 8601 format.
+
+Limit (library, characters): The timestamp is invalid.
+
+This leaves room for any real fraction of a second, and bounds the work for hostile input.
+"""
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 

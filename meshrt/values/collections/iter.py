@@ -16,8 +16,13 @@ from meshrt.values.panic import Panic
 
 __mesh_preemptible__ = True
 
-# Reading an element recurses through every adapter.
 _MAX_DEPTH = 5000
+"""The stages of one iterator, such as `Iter.map` and `Iter.filter`.
+
+Limit (library, stages): Adding another stage panics.
+
+Reading an element recurses through every stage.
+"""
 
 
 class Iter:

@@ -8,8 +8,13 @@ from meshrt.values.json.numerals import Numeral, written_exponent
 
 __mesh_preemptible__ = True
 
-# Without a limit, the 11 characters of `1e999999999` would expand to a gigabyte of digits.
 _MAX_EXPONENT = 1000
+"""The exponent of a JSON number that is decoded as a `Decimal`, in either direction.
+
+Limit (library, places): `Json.decode` returns an `Err`.
+
+Without a limit, the 11 characters of `1e999999999` would expand to a gigabyte of digits.
+"""
 
 
 def json_to_decimal(tree: Any) -> Decimal:

@@ -12,6 +12,10 @@ from meshrt.values.json.numerals import integer_or_numeral
 __mesh_preemptible__ = True
 
 MAX_DEPTH = 127
+"""The nesting of arrays and objects in a JSON document.
+
+Limit (library, levels): The document is invalid, so `Json.parse` and `Json.decode` return an `Err`.
+"""
 
 _WHITESPACE = " \t\n\r"
 _DIGITS = "0123456789"
