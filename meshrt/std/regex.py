@@ -15,7 +15,8 @@ __mesh_preemptible__ = True
 def compile_regex(pattern: str) -> Variant:
     """Compile a pattern, or return `Err` if it is invalid or too large.
 
-    Flags are written inline: `(?i)`, `(?m)`, `(?s)` and `(?x)`.
+    The syntax is that of Rust's `regex` crate, which has no lookaround and no backreferences. Flags
+    are written inline: `(?i)`, `(?m)`, `(?s)` and `(?x)`.
 
     Example: Regex.compile("(?i)a+")  # => Ok(~r/(?i)a+/)
     """

@@ -201,7 +201,9 @@ def to_int(text: str) -> Variant:
 def to_float(text: str) -> Variant:
     """Parse the nearest Float, ignoring surrounding whitespace.
 
-    Returns `None` if the string is not a number, or if the number is too large for a Float.
+    It also accepts `NaN`, `inf` and `infinity`, in any case and with a sign, so check the range of
+    an untrusted value. Returns `None` for any other text, and for a number that is too large for a
+    Float.
 
     Example: String.to_float("-.5e1")  # => Some(-5.0)
     """
