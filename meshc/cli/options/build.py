@@ -10,15 +10,22 @@ lazy from meshc.optimize.pipeline import ALL_PASSES, passes_after
 
 HELP = "compile a project to a single executable file"
 DESCRIPTION = (
-    "Compile a project to a single executable file, DIR/<name of DIR>, and write its modules as "
-    ".pyc files under DIR/target."
+    "Compile a project to a single executable file, and write its modules as .pyc files to "
+    "`target/NAME` in the project."
 )
 
 
 def add_options(parser: Parser) -> None:
     add_diagnostics(parser)
     parser.add_argument("path", metavar="DIR", nargs="?", help="a project directory or a .mpl file")
-    parser.add_argument("-o", "--output", metavar="PATH", help="path of the executable file")
+    parser.add_argument(
+        "-o",
+        "--output",
+        metavar="PATH",
+        help="path of the executable file (default: `shop/shop` for the directory `shop`, and "
+        "`app` for `app.mpl`; for `.` or `..`, the file is named `output`, and a copy is "
+        "named after the directory)",
+    )
     parser.add_argument(
         "--emit",
         choices=["python"],
@@ -37,7 +44,9 @@ def add_options(parser: Parser) -> None:
         help="0 is the same as --no-optimize; 1 or more optimizes, which is the default",
     )
     parser.add_argument(
-        "--list-passes", action="store_true", help="list the optimizer passes in order and exit"
+        "--list-passes",
+        action="store_true",
+        help="list the optimizer passes in order and exit; their names can change between releases",
     )
     parser.add_argument("--target", metavar="TRIPLE", help="ignored, because bytecode is portable")
     parser.add_argument("--emit-llvm", action="store_true", help="ignored; see --emit python")

@@ -7,8 +7,10 @@ lazy from meshc.cli.commands.deps import install
 
 HELP = "install the dependencies of a project"
 DESCRIPTION = (
-    "Install the dependencies listed in mesh.toml. Mesh packages are pinned in mesh.lock. Python "
-    "packages are installed with pip into the environment that runs meshc."
+    "Install the dependencies listed in mesh.toml, and their own dependencies. Mesh packages are "
+    "pinned in mesh.lock. Python packages are installed with pip into the environment that runs "
+    "meshc. The command also restores fetched packages whose files have been modified, and "
+    "removes those that are no longer needed."
 )
 
 
@@ -23,12 +25,15 @@ def add_options(parser: Parser) -> None:
     lock.add_argument(
         "--locked",
         action="store_true",
-        help="fail if mesh.lock does not pin a dependency, and never change that file",
+        help="fail if mesh.lock does not pin a Git or registry dependency as the manifest "
+        "requires, and never change that file; use this in CI and container images",
     )
     parser.add_argument(
         "--registry",
         metavar="URL",
-        help="URL or directory of the package registry (default: $MESH_REGISTRY)",
+        help="URL or directory of the package registry (default: $MESH_REGISTRY); "
+        "`user:password@` in a URL is sent as HTTP Basic authentication, but not after a "
+        "redirect",
     )
 
 

@@ -8,17 +8,26 @@ lazy from meshc.cli.commands.doc_html import site
 
 HELP = "show standard library documentation"
 DESCRIPTION = (
-    "Show the documentation of a standard library function (String.split) or module (String). "
-    "Without a name, or with `modules`, list the modules. With --html, generate a website for the "
-    "guide, the standard library and the project."
+    "Show the documentation of the standard library. Without a name, or with `modules`, list the "
+    "modules. With --html, generate a website for the manual, the standard library and the "
+    "project."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument(
-        "name", metavar="NAME", nargs="?", help="function or module, such as String.split or String"
+        "name",
+        metavar="NAME",
+        nargs="?",
+        help="a function (`String.split`), a module (`String`), a built-in type (`RunStatus`), "
+        "part of a function's name (`sort`), `prelude` for the functions without a module "
+        "prefix, or `traits` for the methods of the built-in interfaces",
     )
-    parser.add_argument("--html", metavar="DIR", help="write the HTML documentation to DIR")
+    parser.add_argument(
+        "--html",
+        metavar="DIR",
+        help="write the website to DIR; it needs no web server, so open DIR/index.html",
+    )
     parser.add_argument(
         "--project",
         metavar="PATH",

@@ -10,7 +10,12 @@ DESCRIPTION = "Explain an error or warning code, with an example. Without a code
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("code", metavar="CODE", nargs="?", help="diagnostic code, such as E0012")
+    parser.add_argument(
+        "code",
+        metavar="CODE",
+        nargs="?",
+        help="diagnostic code; E0012, e12 and 12 name the same one",
+    )
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 

@@ -7,12 +7,18 @@ lazy from meshc.cli.commands.fmt import STDIN, Options, format_paths
 
 HELP = "format source files"
 DESCRIPTION = (
-    "Format the .mpl files at each PATH in place. With `-`, format standard input to standard "
-    "output. Files with syntax errors are left unchanged."
+    "Format the .mpl files at each PATH in place, except those in hidden paths and `target`. With "
+    "`-`, format standard input to standard output. The result has LF line endings and no byte "
+    "order mark."
 )
 
 
 def add_options(parser: Parser) -> None:
+    parser.epilog = (
+        "A file with syntax errors is reported and left unchanged. The other files are still "
+        "formatted, and the exit status is 1. For pre-commit, add a local hook with `entry: meshc "
+        "fmt --check`, `language: system` and `files: \\.mpl$`."
+    )
     parser.add_argument("paths", metavar="PATH", nargs="+", help="a directory, a .mpl file, or -")
     parser.add_argument(
         "--check",

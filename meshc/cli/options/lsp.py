@@ -8,7 +8,8 @@ lazy from meshc.cli.commands.lsp import lsp
 HELP = "start the language server"
 DESCRIPTION = (
     "Start the language server, which uses the Language Server Protocol on standard input and "
-    "output. Editors run this command automatically."
+    "output. Editors run this command automatically. It needs no settings, and finds the project "
+    "of each file regardless of the working directory."
 )
 
 

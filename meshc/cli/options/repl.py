@@ -15,6 +15,13 @@ DESCRIPTION = (
 
 
 def add_options(parser: Parser) -> None:
+    parser.epilog = (
+        "In a command such as `:kill PID`, PID is a pid as `:ps` prints it, its last number, a "
+        "local or global name, or a variable. The process must run on the session's node. "
+        "On a terminal, Tab completes names, a multi-line input is edited as a whole, and the "
+        "history is saved in `~/.mesh_repl_history`. With `TERM=dumb`, there is no completion or "
+        "history recall."
+    )
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
     parser.add_argument(
         "--node",

@@ -26,7 +26,11 @@ def add_options(parser: Parser) -> None:
         "meshc run [--halt] [--watch] [--nodes N | --pdb | --debug [PORT] | --profile FILE] "
         "[--json] [--no-color] [--no-optimize] [--disable-pass NAME] PATH [-- ARGS...]"
     )
-    parser.epilog = "Arguments after -- are passed to the program."
+    parser.epilog = (
+        "Arguments after `--` are passed to the program, where `Env.args()` returns them. The "
+        "exit status is 1 if the program does not compile or cannot start, or if `main` returns "
+        "an `Err`. It is 101 if `main` crashes, and 130 after Ctrl-C."
+    )
     add_diagnostics(parser)
     add_optimizer_options(parser)
     parser.add_argument(
@@ -38,7 +42,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--watch",
         action="store_true",
-        help="restart the program after each change to its Mesh or Python files that has no errors",
+        help="restart the program after each change to its Mesh or Python files that has no "
+        "errors; cannot be combined with --json, --pdb, --debug or --profile",
     )
     instrument = parser.add_mutually_exclusive_group()
     instrument.add_argument(
@@ -47,18 +52,24 @@ def add_options(parser: Parser) -> None:
         metavar="N",
         help="run N nodes as a local cluster, or one per CPU core with auto (default: $MESH_NODES)",
     )
-    instrument.add_argument("--pdb", action="store_true", help="open pdb when the program crashes")
+    instrument.add_argument(
+        "--pdb",
+        action="store_true",
+        help="open Python's debugger when `main` or an actor panics; implies --no-optimize",
+    )
     instrument.add_argument(
         "--debug",
         nargs="?",
         const=PORT,
         metavar="PORT",
-        help=f"wait for a debugger such as VS Code to attach on localhost (default port: {PORT})",
+        help=f"wait for a debugger such as VS Code to attach on localhost (default port: "
+        f"{PORT}); implies --no-optimize, and requires the extra `debug`",
     )
     instrument.add_argument(
         "--profile",
         metavar="FILE",
-        help="profile the program and write the statistics to FILE, for python -m pstats",
+        help="print the most expensive functions at exit, and write the full profile to FILE for "
+        "`python -m pstats`",
     )
     parser.add_argument(
         "path", metavar="PATH", nargs="?", help="a project directory or a .mpl file"

@@ -13,12 +13,17 @@ lazy from meshc.tools.testing.runner import Options
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
-    "Run the *.test.mpl files at PATH, which is a file or a directory (default: the current "
-    "directory)."
+    "Run the `*.test.mpl` files at PATH, which is a file or a directory (default: the current "
+    "directory). The search skips hidden paths and `target`. Inside a project, it also skips "
+    "directories with their own `mesh.toml`."
 )
 
 
 def add_options(parser: Parser) -> None:
+    parser.epilog = (
+        "The exit status is 1 if a test fails, if a file does not compile, if there is no test "
+        "file, or if `-k` selects no test."
+    )
     parser.add_argument("path", metavar="PATH", nargs="?", help="a directory or a .test.mpl file")
     parser.add_argument("--quiet", action="store_true", help="print one character per file")
     parser.add_argument(
@@ -35,14 +40,16 @@ def add_options(parser: Parser) -> None:
         type=whole_number("a time in milliseconds"),
         default=0,
         metavar="MS",
-        help="timeout per test in milliseconds (default: none)",
+        help="timeout per test in milliseconds of real time, for all seeds of its simulations "
+        "together (default: none)",
     )
     add_jobs(parser)
     parser.add_argument(
         "--shuffle",
         type=int,
         metavar="SEED",
-        help="run files and tests in random order and simulate other seeds, using the integer SEED",
+        help="run files and tests in the random order that the integer SEED determines, with "
+        "other values for properties and other seeds for simulations",
     )
     parser.add_argument(
         "--failed", action="store_true", help="run only the tests that failed in the last run"
@@ -50,22 +57,35 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--watch",
         action="store_true",
-        help="rerun affected tests when files change, starting with previous failures",
+        help="run all tests, and after each change rerun those that depend on it, failed tests "
+        "first; every test depends on all watched Python files",
     )
     parser.add_argument(
         "--strict",
         action="store_true",
-        help="fail tests with leftover processes, unread messages or truncated seeds",
+        help="also fail a test that leaves waiting processes or unread messages, unless it was "
+        "aborted, and a simulation with a truncated seed",
     )
     parser.add_argument(
-        "--update", action="store_true", help="update the snapshots of `assert_snapshot`"
+        "--update",
+        action="store_true",
+        help="record the snapshots of `assert_snapshot`, and delete unused snapshots and the "
+        "snapshot files of deleted test files",
     )
     parser.add_argument("--slowest", action="store_true", help="show the five slowest tests")
     parser.add_argument(
-        "--json", action="store_true", help="print test events as JSON, one object per line"
+        "--json",
+        action="store_true",
+        help="print test events as JSON, one object per line; cannot be combined with --watch or "
+        "--quiet",
     )
     parser.add_argument("--junit", metavar="FILE", help="write a JUnit XML report to FILE")
-    parser.add_argument("--coverage", action="store_true", help="report line and branch coverage")
+    parser.add_argument(
+        "--coverage",
+        action="store_true",
+        help="report the lines, branches and `receive` arms that no test reached; requires the "
+        "extra `coverage`",
+    )
     parser.add_argument(
         "--html",
         metavar="DIR",

@@ -7,9 +7,10 @@ lazy from meshc.cli.commands.verify import verify
 
 HELP = "run check, fmt --check and test"
 DESCRIPTION = (
-    "Run `meshc check`, `meshc fmt --check` and `meshc test`, and fail if any of them fails. This "
-    "command is intended for CI. If GITHUB_ACTIONS is set, it also reports problems as GitHub "
-    "annotations."
+    "Run `meshc check`, `meshc fmt --check` and `meshc test`, and fail if any of them fails. The "
+    "tests are skipped if the project has compile errors, and a project needs no test files. This "
+    "command is intended for CI. If GITHUB_ACTIONS is set, it also reports errors, warnings, "
+    "failed tests and unformatted files as GitHub annotations."
 )
 
 
