@@ -56,7 +56,7 @@ def execute(arguments: list[str]) -> int:
             at = command_arguments.index("--")
             program_arguments = command_arguments[at + 1 :]
             del command_arguments[at:]
-        command, parser = _command(name)
+        command, parser = load_command(name)
         options, unknown = parser.parse_known_args(command_arguments)
         if unknown:
             advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."
@@ -112,7 +112,7 @@ def _check_settings(*, json: bool) -> bool:
     return True
 
 
-def _command(name: str) -> tuple[Any, Parser]:
+def load_command(name: str) -> tuple[Any, Parser]:
     """Return the options module and the argument parser of a command."""
     command = import_module(f"meshc.cli.options.{name}")
     parser = Parser(prog=f"meshc {name}", description=command.DESCRIPTION)
@@ -129,8 +129,8 @@ def _command_list() -> str:
     return "\n".join(lines[1:])
 
 
-def _without_command(arguments: list[str]) -> int:
-    """Handle a command line without a known command: print help, the version or a usage error."""
+def main_parser() -> Parser:
+    """Return the parser of the global options and of `meshc help`."""
     parser = Parser(
         prog="meshc",
         usage="meshc [-h] [-V] COMMAND ...",
@@ -153,11 +153,17 @@ def _without_command(arguments: list[str]) -> int:
         commands.add_parser(name)
     topics = commands.add_parser("help")
     topics.add_argument("topic", metavar="COMMAND", nargs="?")
+    return parser
+
+
+def _without_command(arguments: list[str]) -> int:
+    """Handle a command line without a known command: print help, the version or a usage error."""
+    parser = main_parser()
     topic = parser.parse_args(arguments).topic
     if topic is None:
         parser.print_help()
     elif topic in COMMANDS:
-        _command(topic)[1].print_help()
+        load_command(topic)[1].print_help()
     else:
         parser.error(f"unknown command '{topic}'")
     return 0

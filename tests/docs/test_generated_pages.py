@@ -5,9 +5,10 @@ import os
 import pytest
 
 from tests.docs.code_blocks import ROOT
-from tests.docs.generators import MARKER, limits
+from tests.docs.generators import MARKER, commands, limits
 
 GENERATORS = {
+    "command-line.md": commands.generate,
     "limits.md": limits.generate,
 }
 
@@ -37,3 +38,18 @@ def test_page_is_current(name: str) -> None:
 )
 def test_limit_is_shown_exactly_in_a_readable_unit(number: float, unit: str, text: str) -> None:
     assert limits.amount(number, unit) == text
+
+
+def test_commands_do_not_depend_on_the_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+    expected = commands.generate()
+    monkeypatch.delenv("NO_COLOR", raising=False)
+    for name, value in {"COLUMNS": "12", "FORCE_COLOR": "1", "PYTHON_COLORS": "1"}.items():
+        monkeypatch.setenv(name, value)
+    assert commands.generate() == expected
+
+
+def test_help_text_is_escaped_only_outside_code() -> None:
+    text = "a Signal<()> in *.mpl\n  or `List<T>` (default: $MESH_STORE)"
+    assert (
+        commands.markdown(text) == r"a Signal\<()> in \*.mpl or `List<T>` (default: `$MESH_STORE`)"
+    )

@@ -311,7 +311,6 @@ EXECUTED = {
         "docs/internals/generated-code.md",
         "docs/internals/optimizer.md",
         "docs/internals/scheduler.md",
-        "docs/reference/command-line.md",
         "docs/reference/python.md",
         "docs/topics/chat.md",
         "docs/topics/clients.md",
@@ -341,17 +340,14 @@ EXECUTED = {
     "nginx": {"docs/reference/http.md"},
     "ini": {"docs/topics/deployment.md"},
     "toml": {
-        "docs/reference/command-line.md",
         "docs/topics/django.md",
-        "docs/topics/editors.md",
         "docs/topics/projects.md",
         "docs/topics/python-steps.md",
         "docs/topics/python.md",
         "docs/topics/streams.md",
     },
     "html": {"docs/topics/watches.md"},
-    "lua": {"docs/topics/editors.md"},
-    "json": {"docs/topics/projects.md"},
+    "json": {"docs/topics/tools.md"},
     "peg": {"docs/reference/grammar.md"},
 }
 """The documents that may contain each kind of code block, apart from programs, their output and

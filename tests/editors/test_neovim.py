@@ -37,9 +37,7 @@ def test_language_server_starts_in_the_project_root(tmp_path: Path) -> None:
             "script.lua": SCRIPT,
         },
     )
-    recipe = (
-        (ROOT / "docs/topics/editors.md").read_text().partition("```lua\n")[2].partition("```")[0]
-    )
+    recipe = (ROOT / "editors/README.md").read_text().partition("```lua\n")[2].partition("```")[0]
     (tmp_path / "init.lua").write_text(recipe.replace("/path/to/mesh", str(ROOT)))
     bin_ = Path(sys.executable).parent
     done = subprocess.run(

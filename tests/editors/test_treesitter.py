@@ -104,7 +104,7 @@ def test_highlighting_matches_the_lexer(parser: Parser) -> None:
 
 def test_documented_helix_configuration_is_valid() -> None:
     """It must be valid TOML, and name an existing command and the grammar's directory."""
-    recipe = (ROOT / "docs/topics/editors.md").read_text().partition("```toml\n")[2]
+    recipe = (ROOT / "editors/README.md").read_text().partition("```toml\n")[2]
     settings = tomllib.loads(recipe.partition("```")[0])
     [language], [grammar] = settings["language"], settings["grammar"]
     server = settings["language-server"][language["language-servers"][0]]

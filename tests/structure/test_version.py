@@ -13,7 +13,7 @@ RELEASE = __version__.partition(".dev")[0]
 
 MENTIONS = {
     "README.md": f"is at version {__version__}.",
-    "docs/topics/editors.md": f"mesh-{RELEASE}.vsix",
+    "editors/README.md": f"mesh-{RELEASE}.vsix",
     "editors/tree-sitter/tree-sitter.json": f'"version": "{RELEASE}"',
     "editors/vscode/package.json": f'"version": "{RELEASE}"',
     "meshrt/__init__.py": f'__version__ = "{__version__}"',

@@ -1,4 +1,4 @@
-"""The language server, `meshc lsp` (see docs/reference/command-line.md).
+"""The language server, `meshc lsp` (see editors/README.md).
 
 transport        reads and writes messages
 protocol         server capabilities and errors
