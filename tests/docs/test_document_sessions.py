@@ -54,7 +54,7 @@ def sql_shells(postgres: str) -> Iterator[dict[str, str]]:
 
 def case(document: Path) -> object:
     """Return the test case of a document, in its tier."""
-    if document.name in ("06-clusters.md", "web-and-data.md"):
+    if document.name in ("06-clusters.md", "databases.md"):
         return pytest.param(document, id=document.name)
     marks = pytest.mark.external if document.name in NEEDED else pytest.mark.slow
     return pytest.param(document, id=document.name, marks=marks)

@@ -326,7 +326,6 @@ EXECUTED = {
     },
     "sql": {
         "docs/CHANGELOG.md",
-        "docs/topics/databases.md",
         "docs/topics/transactions.md",
     },
     "elixir": {"docs/guide/from-elixir.md"},
@@ -337,7 +336,7 @@ EXECUTED = {
         "docs/topics/kubernetes.md",
         "docs/topics/operating.md",
     },
-    "nginx": {"docs/reference/http.md"},
+    "nginx": {"docs/topics/web.md"},
     "ini": {"docs/topics/deployment.md"},
     "toml": {
         "docs/topics/django.md",

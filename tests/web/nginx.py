@@ -15,9 +15,9 @@ import pytest
 
 from tests.support.free_ports import reserved_ports
 
-_REFERENCE = Path(__file__).parents[2] / "docs/reference/http.md"
+_PAGE = Path(__file__).parents[2] / "docs/topics/web.md"
 
-FORWARDING = "\n".join(re.findall(r"(?m)^proxy_.*;$", _REFERENCE.read_text()))
+FORWARDING = "\n".join(re.findall(r"(?m)^proxy_.*;$", _PAGE.read_text()))
 """The documented directives, which forward `Host` with its port, and the upgrade to a WebSocket."""
 
 # The paths that nginx was built with are writable only for root.

@@ -44,9 +44,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(scope="module")
 def ports(folder: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, int]]:
     """Yield the ports of nginx by URL scheme."""
-    (block,) = (
-        each for each in BLOCKS[ROOT / "docs/reference/http.md"] if each.language == "nginx"
-    )
+    (block,) = (each for each in BLOCKS[ROOT / "docs/topics/web.md"] if each.language == "nginx")
     certificate, key = TestAuthority(tmp_path_factory.mktemp("authority")).files("localhost")
     with killing_programs(), reserved_ports(1) as (tls_port,):
         server = (

@@ -172,7 +172,8 @@ def earlier_forms(stored: str) -> list[str]:
 
 
 def test_documented_update_converts_the_forms_of_earlier_releases() -> None:
-    (update,) = (b.text for b in BLOCKS[ROOT / "docs/CHANGELOG.md"] if "SET at =" in b.text)
+    blocks = BLOCKS[ROOT / "docs/CHANGELOG.md"]
+    (update,) = (b.text for b in blocks if "SET at =" in b.text)
     cases: list[tuple[Any, Any]] = [(old, new) for new in STORED for old in earlier_forms(new)]
     # A changeset stored its input unchanged.
     cases += [
@@ -199,6 +200,5 @@ def test_documented_update_converts_the_forms_of_earlier_releases() -> None:
     for _ in range(2):
         assert isinstance(database.execute(update, ()), Ok)
         assert column(database, "SELECT at FROM t ORDER BY id") == [new for _, new in cases]
-    blocks = BLOCKS[ROOT / "docs/topics/databases.md"]
     (search,) = (b.text for b in blocks if b.text.startswith("SELECT at FROM t"))
     assert column(database, f"{search} ORDER BY id") == skipped
