@@ -4,6 +4,27 @@ Usage: ./scripts/check workflows [--store NAME] [--only NAME,NAME] [--rounds N] 
 
 A violated guarantee fails the run, which then prints the path of a folder with the provider's log
 and the logs of the nodes. Each scenario has a cluster and a store of its own.
+
+    sagas         Each order is charged under one key, and shipped or refunded. The provider fails
+                  30 % of the requests. The faults are a join, `kill -9`, SIGSTOP, a crash of the
+                  database, and a rolling upgrade with a patch.
+    terminate     Running steps finish after SIGTERM, and none is repeated.
+    outage*       Long steps start once while PostgreSQL is down.
+    poison        A step that kills its OS process blocks only its own run.
+    unpatched     Old runs block without an old node, and resume after a rollback.
+    concurrency, rate, large-limit
+                  The limits and the order of a queue hold, also when its limiter's owner is killed.
+    backlog       A new tenant's job starts within a second, despite another's backlog.
+    tenants       The tenants keep their limits through three kills.
+    scale-out*    12 nodes complete at least 10 times as many waiting steps as one.
+    await         `Workflow.await` outlasts a join, a SIGTERM and a kill.
+    sleeping, queued-for-*
+                  100,000 such runs add at most 50 MB to a node, and under 1 % of a core.
+    long*         A long run and its recovery take linear time.
+    pipeline      Each step of the reports, which use common Python packages, starts once.
+    bad-jobs      Among leaks, crashes and endless calls, only the hopeless runs block.
+    transactions  The runs and their effects are exactly the rows that Django and SQLAlchemy have
+                  committed, while callers and nodes are killed.
 """
 
 import sys

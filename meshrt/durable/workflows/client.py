@@ -2,6 +2,9 @@
 
 A record is addressed by name, so the caller's build need not have the workflow. Each handler takes
 the term of its `Request` as its only argument.
+
+An executor repeats an advance or a read without a limit, until its driver stops. `Workflow.await`
+is a long poll. A request to a run whose start is still a stored cast waits for that start.
 """
 
 from collections.abc import Awaitable, Callable, Generator

@@ -1,4 +1,10 @@
-"""The admission of new versions of workflows, which must be able to replay the unfinished runs."""
+"""The admission of new versions of workflows, which must be able to replay the unfinished runs.
+
+The admitted versions are numbered marks in the records of the schemas, so they cost no further
+statement. A version with the outline of the deployed one replays only the runs of that one. If a
+top-level `let` has started the runtime, the admission is repeated when all `let`s have their
+values.
+"""
 
 from collections.abc import Callable, Sequence
 from typing import Final

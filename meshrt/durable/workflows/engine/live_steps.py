@@ -1,6 +1,11 @@
 """The attempts of steps that execute on this node, including those that could not be stopped.
 
 A killed process can leave a thread behind, so an attempt is live until it is quiescent.
+
+The next attempt of a live call is postponed, which frees its slot. An isolated run also
+waits for the leftovers of other suspects, and for the attempts that use a Python thread. While it
+waits or runs, the node postpones the steps that it has seen using a thread. It stops any other step
+at its first thread, which uses no retry.
 """
 
 from math import inf

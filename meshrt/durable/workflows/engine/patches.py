@@ -1,4 +1,16 @@
-"""The history of patches for the replays of a node, which it reads once for each version."""
+"""The history of patches for the replays of a node, which it reads once for each version.
+
+A run without the entry of a patch has taken the old path, unless its version came after the patch
+and lacked it. `patched` refuses such a run, unless that version has the outline of the old path.
+`deprecate_patch` accepts it only if the version had *retired* the patch, which means that it or an
+earlier one deprecates the patch. Versions with equal outlines count as one. A build skips an entry
+only if `deprecate_patch` wrote it, and the build has retired the patch.
+
+A patch is *belated* for a run whose version already had the outline of its new path. That run takes
+the new path without an entry, and its record keeps the name, because the next advance changes its
+version. Without this rule, a build that adds the advised patch for a blocked run would be refused,
+because it could not replay the runs on the new path.
+"""
 
 from collections.abc import Generator, Sequence
 from typing import Any, Final

@@ -4,7 +4,9 @@ The index of runs has each expiry, so a run needs no stored timer. A node keeps 
 expiry of each shard in memory. It reads that when it acquires the shard, and learns the rest from
 its own commits. An idle node therefore reads nothing.
 
-The turn of a record makes the decision. A run that must stay gets a later expiry.
+The turn of a record makes the decision. A run that must stay gets a later expiry. That applies to a
+run with pages of watchers, and to a child, which asks its parent or starter once in each retention
+time. If a run or the store fails, the pass continues, and repeats that shard later.
 """
 
 from collections.abc import Generator, Iterable, Sequence

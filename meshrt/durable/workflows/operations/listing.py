@@ -3,6 +3,11 @@
 A search is a series of short reads in the order of the ids, so it never delays a node's commits for
 long. An id never changes, so a run that keeps matching appears exactly once. The node of a client
 performs one read for each request.
+
+Each tag has an index in that order, and so has the state together with the flag `failed`. A read
+examines a fixed number of candidates from the index that skips the most ids. A search thus costs as
+much as its rarest condition, and is slow only if two conditions each match many runs, and few runs
+match both.
 """
 
 import time

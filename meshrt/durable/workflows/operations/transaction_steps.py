@@ -3,6 +3,11 @@
 An `Err` is recorded too, without the changes. Otherwise an overlapping attempt could still commit
 after the run had continued with the `Err`. Each repetition of a compensation's step may add a row,
 which it reaches only if all earlier rows have an `Err`.
+
+A row names the last attempt that has used it, which reveals a second transaction of one attempt. A
+committed row without a result reveals a function that has committed by itself. A row also names its
+store, because only that store knows the step. After an import, only an operator knows whether the
+old store is still in use, and can hand its rows over.
 """
 
 from base64 import b64decode, b64encode

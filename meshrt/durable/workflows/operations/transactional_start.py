@@ -2,6 +2,14 @@
 
 The start is a stored cast that the caller's own connection inserts, so it needs no node. The
 cluster is only asked which store it uses, because a start in any other store would never run.
+
+A client applies the gateway's build check to the schemas in the store, and compares the store's
+identifier, database and table with those that a node reports.
+
+Such a cast gets its id long before it becomes visible, and no notice announces it. The scanner
+still finds it with its next poll, because a pass follows shards and keys, and a commit deletes
+messages only by their exact ids. Only the commands that list or repair messages page by id, and
+they omit what commits while they run.
 """
 
 from collections.abc import Callable, Sequence

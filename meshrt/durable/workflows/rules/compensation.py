@@ -13,6 +13,16 @@ The second try takes the outcome of `release` from the first. The refund gets a 
 in the journal, but keeps the idempotency key of its first one, because the provider may have
 refunded before its answer was lost. The step also gets the number of its repetition, with which its
 requests and its transaction skip the `Err` that Mesh remembers under that key.
+
+In its repetition `n`, a step first uses the `id:` of a call as it is. While the reply is `Err`, it
+continues with the derived ids 1 to `n`. The journal determines `n`, so all attempts stop at the
+same success. A call that only a later try reaches can thus be handled `n + 1` times. The journal
+has passed such a step while its run is blocked, so the *run key* `UID-0` holds its ids and its
+transaction results.
+
+Equal operations are told apart by their order. A void start makes its finished child start over. If
+no operation has failed, the value of a final step is void. A replay continues after an `Err` that
+other operations follow, because release 0.6.0 wrote such journals.
 """
 
 from collections import Counter

@@ -11,6 +11,17 @@ it *advances*: one turn appends the outcomes that it has collected, and decides 
 operation begins. A step thus costs one commit. An attempt is over when the run leaves `RUNNING`.
 
 Each request may be repeated after an unknown outcome.
+
+If a build begins another step or request in place of an untried one, the run keeps its time in the
+queues and exchanges its permits. Any other continuation drops the operation and returns them.
+Untried runs form cohorts of their own, so they never hide a run that has begun.
+
+A body can register a compensation before its first operation. A run that has not begun therefore
+counts as having one if the compiler has found `Workflow.on_failure` in its workflow.
+
+The wait of a cancelled run for its children is not in the journal. The record names one
+`awaited_child`, which notifies it when it finishes, but not when it blocks. The next attempt asks
+the index for another child before it reads the journal, so all children together cost one replay.
 """
 
 from collections.abc import Iterable, Sequence

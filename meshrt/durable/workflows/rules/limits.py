@@ -16,6 +16,15 @@ timer. The release cancels it. Otherwise it *audits* the run from time to time.
 The runs of an absent workflow can neither use nor release a permit. If another workflow shares the
 queue, the limiter therefore forgets them. A permit is valid only on the hosts that its workflow had
 at the grant, so a forgotten holder must renew it. A forgotten waiter is told to queue again.
+
+Each request and each start carries the limits of its build, so a deployment also changes them for
+queued runs, which keep their places. A tick applies those of the owner's build, which reaches an
+idle backlog. An operator's controls replace them. A paused step's limiter grants nothing, and that
+of each value grants one permit, because more would escape a later priority or a lowered limit.
+
+The limiter of a value is deleted when it is idle. Under the overall limit, the values are served
+round-robin. A run keeps its place when its node crashes or stops the step, but a retry after a
+failure queues at the end.
 """
 
 from collections.abc import Mapping, Sequence

@@ -8,6 +8,23 @@ A `Positional` is a state, a request or a reply, and its fields can have *parts*
 another `Positional`, or a `NamedTuple` of primitive values, which is cheap enough for long lists.
 To change a decoded value and keep its unknown fields, assign to a field of the former, and call
 `_replace` on the latter.
+
+To add a field:
+
+* Put a field of a run into the part of its feature. For a new feature, append a part with
+  `required=0` to `Record`, with the default None.
+* Append the field, with a default. If the class has no `required=` yet, set it to the number of
+  fields before the change, and never raise it. `Entry`, `Schedule` and `Advance` have encoders of
+  their own.
+* Make the field safe to ignore. An older node writes it back with a state or a page, and ignores it
+  in a request, a reply or an entry. Only a client's request must have exactly the known fields.
+* Clear a part by assigning defaults to its fields, because None would drop the unknown ones. Only
+  `fence` and `operation` are dropped as a whole.
+
+The bytes of existing values must not change, because turns compare states and digest requests.
+`tests/unit/durable/workflows/test_formats.py` pins them. A `Positional` therefore omits an appended
+field that has its default. A nested named tuple such as `Limit` does not, so append the field to
+the enclosing class.
 """
 
 from collections.abc import Callable, Iterable

@@ -16,6 +16,14 @@ that run together. A step that kills its OS process is thus alone when it does s
 | 2 | `SUSPECT` | with at most 15 other suspects |
 | 3 | `ISOLATED` | without any other suspect |
 | 4 | | no more, because it is blocked |
+
+A free slot goes to the workflow that has the fewest. A run also releases its slot between two
+operations if another workflow waits, and has none or at least two fewer. Within a workflow, the
+priority decides between the lanes, then the need for a role, and then the time.
+
+In a program with a `per:` step, a new run that finds no slot gets a *brief* one beyond the limit,
+in which it only reaches its first queue. A burst of starts would otherwise fill the lane before
+their values are known.
 """
 
 from collections import Counter

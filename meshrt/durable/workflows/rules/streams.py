@@ -6,6 +6,11 @@ its last event, so the row of any event is the first one from that number on.
 
 Only the values since the journal's last entry can be produced again. The record counts them. Those
 of a step are reset when the step begins again, and those of the body are skipped by its replay.
+
+A replay by another version resets the body's values instead, because it may emit others. So does a
+replay before an untried operation. The turn that lets a step begin again appends its resets, so
+they do not depend on the next attempt. Each batch has a number, and the record ignores a
+repetition.
 """
 
 import zlib
