@@ -34,6 +34,43 @@ _ACTIONS = {
     "unschedule": "remove such a schedule",
     "check": "replay all unfinished runs against a build, without changing anything",
 }
+_DETAILS = {
+    "show": (
+        "The output also has the run's tags, parent, pending operation, Python tracebacks, unread "
+        "signals, streams, unfinished children and unhandled requests. The journal starts at the "
+        "last tail call. The command needs no source code, so a DateTime inside another value "
+        "appears as milliseconds since 1970. Only --json shows long values in full. Each of its "
+        "`next_steps` has a `text` and a `command`, which may be empty."
+    ),
+    "cancel": (
+        "Pass an ID, a filter or --all. Without an ID, the command shows the runs that match all "
+        "filters, and asks for confirmation."
+    ),
+    "resume": (
+        "Runs are selected as for `cancel`. A failed step gets all its retries again, and children "
+        "are resumed before their parents."
+    ),
+    "queues": (
+        "The runs in a queue of the kind `workflow` wait for a slot, those of a `role` for a slot "
+        "on a node with that role, and those of a `step` for its limits or its pause. `keys` "
+        "counts the per: values that have a waiting run. The command reads the index entry of each "
+        "queued run."
+    ),
+    "pause": "The name must belong to a running build, or to the build that started last.",
+    "unpause": "Like `limit --reset`, it also accepts a name that a deployment has removed.",
+    "limit": (
+        "For a step without per:, --concurrency and --rate take precedence over the total limits."
+    ),
+    "unschedule": "The runs that it has started continue.",
+    "check": (
+        "It covers blocked runs and unhandled starts and signals too, and exits with status 1 if "
+        "it finds a changed operation, compensation or type, a missing workflow, a panic, a "
+        "timeout or damaged data. It also says whether each patch can be retired further. "
+        "`meshc compat` compares the stored types. The command only reads the store. It runs no "
+        "step, handler or `main`, imports no Python package, and evaluates only the top-level "
+        "values that a body can read, so it needs no setting other than $MESH_STORE."
+    ),
+}
 _STATUSES = ("queued", "running", "waiting", "blocked", "completed", "failed", "cancelled")
 _LIMITS = {
     "concurrency": "allow N attempts at once, for each key if the step has per:",
@@ -52,12 +89,17 @@ def add_options(parser: Parser) -> None:
     adders |= {"queues": _add_queues, "pause": _add_name, "unpause": _add_name, "limit": _add_step}
     adders |= {"schedules": _add_schedules, "unschedule": _add_unschedule}
     for name, text in _ACTIONS.items():
-        action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
+        description = f"{text.capitalize()}. {_DETAILS.get(name, '')}".rstrip()
+        action = actions.add_parser(name, help=text, description=description)
         if name in adders:
             adders[name](action)
         else:
             _add_change(action, name)
-        action.add_argument("--json", action="store_true", help="print JSON")
+        action.add_argument(
+            "--json",
+            action="store_true",
+            help="print one JSON object, in which Mesh values are strings",
+        )
 
 
 def _add_list(action: Parser) -> None:
@@ -119,7 +161,9 @@ def _add_change(action: Parser, name: str) -> None:
         action.add_argument(
             "--force",
             action="store_true",
-            help="skip the compensations, for a run whose compensation or replay fails",
+            help="skip the compensations, for a run whose compensation or replay fails, and do not "
+            "wait for children; also stop a running step, whose effect is then unknown, or a loop "
+            "in the body within about 2 seconds; a Python call in a thread continues",
         )
     _add_timeout(action)
     add_number(
@@ -175,13 +219,20 @@ def _add_workflow(action: Parser, count: str | None) -> None:
         metavar="WORKFLOW",
         type=non_empty_text,
         nargs=count,
-        help="the name of a workflow, such as checkout or Billing.checkout",
+        help="the name of a workflow, such as Billing.checkout; the module is optional if the name "
+        "is unique or in Main",
     )
 
 
 def _add_run(action: Parser, count: str | None) -> None:
     _add_workflow(action, count)
-    action.add_argument("id", metavar="ID", type=unicode_text, nargs=count, help="the run's id")
+    action.add_argument(
+        "id",
+        metavar="ID",
+        type=unicode_text,
+        nargs=count,
+        help="the run's id; put -- before one that starts with a hyphen",
+    )
 
 
 def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
@@ -200,12 +251,12 @@ def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
     )
     for option, convert, metavar, text in (
         ("--prefix", non_empty_text, "TEXT", "whose ids start with TEXT"),
-        ("--error", non_empty_text, "TEXT", "whose error contains TEXT"),
+        ("--error", non_empty_text, "TEXT", "whose error contains TEXT, with the same case"),
         (
             "--older-than",
             duration,
             "AGE",
-            "that have had their status for longer, such as 7d",
+            "that have had their status for longer, such as 90s, 15m, 2h or 7d",
         ),
         ("--newer-than", duration, "AGE", "that have had their status for at most this time"),
     ):
