@@ -1,4 +1,4 @@
-# An HTTP server for the order saga in orders.mpl. docs/topics/saga.md explains it.
+# An HTTP server for the order saga in orders.mpl. README.md explains it.
 #
 # Run it, place an order and read the result:
 #

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.slow
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/topics/clients.md", ROOT / "docs/topics/django.md"}
 ONE_CLUSTER |= {ROOT / "docs/guide/07-application.md"}
-ONE_CLUSTER |= {ROOT / "docs/topics/transactions.md", ROOT / "docs/topics/tokens.md"}
+ONE_CLUSTER |= {ROOT / "docs/topics/tokens.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "clients.md": ("fastapi", "httpx", "uvicorn"),
@@ -35,7 +35,6 @@ NEEDED = {
     "django.md": ("django",),
     "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
     "operating.md": ("prometheus_client",),
-    "transactions.md": ("psycopg",),
     "views.md": ("django", "psycopg"),
 }
 
@@ -71,8 +70,6 @@ def test_shell_session_prints_the_documented_output(
     (tmp_path / ".curlrc").write_text("no-progress-meter\n")
     if document.name == "views.md":
         shell.environment |= request.getfixturevalue("sql_shells")
-    elif document.name == "transactions.md":
-        shell.environment["DATABASE_URL"] = request.getfixturevalue("postgres")
     with reserved_ports(len(PORTS)) as free, closing(shell):
         ports = dict(zip(PORTS, map(str, free), strict=True))
         if document in ONE_CLUSTER or document.name == "06-clusters.md":

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.code_blocks import BLOCKS, ROOT
+from tests.docs.code_blocks import ROOT
 from tests.simulator.running import outcomes
 
 _LEDGER = ROOT / "samples/ledger"
@@ -54,13 +54,6 @@ def test_ledger_has_at_most_35_lines() -> None:
     """The schema counts. Blank lines, comments and the test do not."""
     lines = [line.strip() for name in _FILES for line in (_LEDGER / name).read_text().splitlines()]
     assert len([line for line in lines if line and not line.startswith("#")]) <= 35
-
-
-def test_page_shows_the_ledger() -> None:
-    blocks = {block.name: block.text for block in BLOCKS[ROOT / "docs/topics/transactions.md"]}
-    for name in _FILES:
-        header = (_LEDGER / name).read_text().removesuffix(blocks[f"ledger/{name}"])
-        assert all(line.startswith("#") for line in header.splitlines() if line), name
 
 
 @pytest.mark.slow

@@ -10,6 +10,10 @@ Such a cast gets its id long before it becomes visible, and no notice announces 
 still finds it with its next poll, because a pass follows shards and keys, and a commit deletes
 messages only by their exact ids. Only the commands that list or repair messages page by id, and
 they omit what commits while they run.
+
+On distributed SQL, the start reads no row of a member, so heartbeats do not conflict with the
+transaction. A write to the store's header does. On CockroachDB, so does any schema change, because
+the first check reads the catalogue.
 """
 
 from collections.abc import Callable, Sequence

@@ -1,0 +1,3 @@
+import Jobs
+
+fn main() = Node.start_from_env().unwrap()
