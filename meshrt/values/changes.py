@@ -8,6 +8,18 @@ new title, and another card is deleted, the changes are:
 
 Changes apply in order. Those of a list have ascending indexes, so the step of each `EDIT` also
 finds its part in `new`. Changes consist of tuples and Mesh values, and can be serialized as terms.
+
+Identical parts are skipped. The changed items of a collection are found in one of three ways:
+
+* Two lists or queues on one buffer differ at their bounds, and in the slots that `differing_slots`
+  finds. A window that moves by one item thus costs a splice at each end.
+* For two versions of one map or set, `updates_since` follows the undo links. The old version is not
+  read, so the dict stays with the new one.
+* Any others are scanned for common runs of items. That also happens when a collection moves to a
+  new buffer or dict, whose cost is amortized.
+
+`apply` uses the ordinary operations, so its results are versions of each other too. A collection
+with too many changes is replaced whole (`_is_wasteful`).
 """
 
 from collections.abc import Iterator, Sequence

@@ -1,6 +1,15 @@
 """Simulate sharded services under random faults, and check the runs against their guarantees.
 
 Usage: ./scripts/check sharding [--runs N] [--seed S], or ./scripts/check sharding --large
+
+The random scripts have crashes, pauses, partitions, resets during moves, overlapping restarts,
+several builds, watchers, and keys that call each other, join groups, reply later and have linked
+processes. `--large` runs a join, a graceful stop and a crash. To save the whole trace of a failed
+seed, pass `--runs 1 --seed S --full --traces DIRECTORY`.
+
+The model reads only the faults of a run and the notes of its program: each request with its
+outcome, and each handler with the identity and the version of its state.
+`tests/mutations/areas/sharding_model.toml` removes the rules of the protocol one by one.
 """
 
 import argparse

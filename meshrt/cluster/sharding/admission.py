@@ -6,6 +6,11 @@ first marker until it is connected to every node in the views of its peers.
 
 A peer without a marker has no sharded service, or is new as well and is about to send one. If no
 peer has a marker, the node therefore sends its own, and waits a moment before it starts any key.
+
+The entity runtime also reads each marker, and refuses a joining build whose entity is a sharded
+service on a peer. A member sends its marker before its session is ready, so the wait of
+`Node.start_from_env` includes it. The exception is a node without peers that has never had a key,
+which withholds its marker like a new node. Its peer may then only log a warning.
 """
 
 from math import inf

@@ -7,6 +7,14 @@ it also waits for the processes that its keys have started, whose results follow
 A round needs every peer, and a peer that hangs may stay connected for longer than the stop lasts.
 If the rounds stall when time is short, the node therefore sends its slots *early*, to the
 successors that still answer. They keep the slots until a round has finished.
+
+Removing the peer sooner would turn a short pause into a partition. An early slot goes to its owner
+if that answers, and otherwise to any host that does, which forwards it later. The node then starts
+a new round, so that it never finishes one whose announcements lack those keys.
+
+Finally, the node sends its one-shot timers for keys to those keys, as `DelayedMessage` entries. The
+keys of the last host keep running during the stop, so it waits only for the processes that existed
+when the stop began.
 """
 
 from collections.abc import Callable, Mapping

@@ -2,6 +2,9 @@
 
 The size of the keys determines the number of keys in a step, whose calls wait for it. The time to
 serialize them determines whether a graceful stop would finish in time.
+
+The size includes a cost for each timer, monitor, group and unread message, and stopped keys with
+ids count too. Each marker carries the number of keys in a step to the nodes that may take them.
 """
 
 from collections.abc import Iterable, Iterator

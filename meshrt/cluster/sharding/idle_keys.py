@@ -6,6 +6,10 @@ It visits only those that were unchanged at its previous run, or have started si
 
 A request sets `is_used`, and a sweep clears it. A key stops if the next sweep finds it still clear.
 A request that meets the stop goes back to the key's slot, and starts the key again.
+
+The compiler passes a digest of `init` if that obeys the rules for a watch, and the service has no
+`terminate`. The image of an unchanged key has the digest, so a build with another `init` keeps the
+key. `resume` does not matter, because no program can rely on a move.
 """
 
 from collections.abc import Callable, Iterator

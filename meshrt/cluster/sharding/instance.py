@@ -2,6 +2,11 @@
 
 A *dormant* key has arrived while it was idle. It gets its process at its first entry or timer. A
 *blocked* key has a state that this build cannot read, and keeps the bytes with its mailbox.
+
+Both kinds keep the key's ID and its monitors, and move like any other key. A key can be dormant if
+its service has no `resume`, and its image has only a state, its own timers, delayed casts, finished
+ids and settings. The node decodes the image at once, which checks it. Dormancy makes the move of an
+idle key cheap.
 """
 
 from collections.abc import Iterator

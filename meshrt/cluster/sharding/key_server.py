@@ -5,6 +5,11 @@ therefore simply continues with the previous state.
 
 A move and a run of `resume` are *control requests* at the front of the mailbox, so they happen
 between two handlers. However the process exits, it returns its mailbox to the region.
+
+The crash of a linked process queues `resume`, which first stops the other linked processes and
+waits for the backoff. A move or a stop interrupts that wait, so a key that keeps failing can reach
+a corrected build. A key can link only the processes that it has started, according to `ORIGINS`,
+because a move stops all its linked processes.
 """
 
 from collections import deque

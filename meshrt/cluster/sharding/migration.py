@@ -1,4 +1,9 @@
-"""Migration of a key's resources: their removal from one process, and their creation in another."""
+"""Migration of a key's resources: their removal from one process, and their creation in another.
+
+A subscription to a group or to the nodes moves with the members that the key knows, and the new
+process reports the difference from the current members. `Node.subscribe` can thus report that the
+key's first node has left, although it never reported that node as joined.
+"""
 
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence, Sized
 from functools import partial

@@ -8,6 +8,10 @@ the slots until then. If the connection closes first, the move is *in doubt*, wi
   a later round, with their requests.
 * The sender opens its shards without the peer, or the peer has restarted. The sender restores the
   states as *fallbacks*, and fails the requests, because they may have run.
+
+Confirmations are not cumulative, because small slots overtake a large one. The receiver forgets a
+number when the sender finishes a round that the receiver began after the move, because the sender
+then has the confirmation.
 """
 
 from collections import Counter

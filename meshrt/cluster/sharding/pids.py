@@ -1,4 +1,9 @@
-"""The operations on the pids of keys. Each becomes an entry, for which no key starts."""
+"""The operations on the pids of keys. Each becomes an entry, for which no key starts.
+
+The lower layers do not import this package. They reach it through `KeyRouter` for the operations on
+a pid, and through `KeyRole` for the links, timers, groups and sockets of a key's process. Both are
+in `meshrt.process.core`.
+"""
 
 from collections.abc import Generator, Mapping
 from typing import Any

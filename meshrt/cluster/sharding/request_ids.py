@@ -4,6 +4,9 @@ The ordinary reply address of a call is on the caller's node, and exits when the
 The key would never see a later reply to it. A handler that replies later to a call with an id
 therefore gets an address of the key itself: a `KeyPid` with an ID of its own. The key records the
 reply, and passes it on to the address of each caller.
+
+Such an address outlives its callers, so that a repetition can still get the reply. Only a process
+on the key's node can link to it, and a move removes the link.
 """
 
 from collections.abc import Callable, Container, Iterator

@@ -6,6 +6,9 @@ come from any node.
 
 The reply address of a call is on the caller's node, so it does not depend on the key's node. Its
 number follows from that of the request, and the router creates it only when it is first used.
+
+A local call or message, or a publication, needs no entry if `Region.receptive` returns the key. A
+call also requires that the key is waiting, so that its request never has to move.
 """
 
 from collections.abc import Callable, Generator

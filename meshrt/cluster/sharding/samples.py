@@ -4,6 +4,9 @@ The share of a new node may lack the keys that its build cannot use, or may be e
 therefore sends it some states, and an example of each kind of timer and subscription that it
 finds. The node decodes them, checks that it has the handlers of the timers and the watches of the
 subscriptions, and runs `upgrade` without any effect.
+
+The node takes no keys while such an `upgrade` runs, and upgrades no real key after a sample has
+failed.
 """
 
 from collections.abc import Generator, Iterable, Iterator

@@ -5,6 +5,9 @@ another owner first, the region gives the key a slot, and a copy of the table le
 The table stays here until the move is confirmed, so a move that fails has nothing to undo.
 
 A table with young ids is never dropped. It needs no more memory than it did in its running key.
+
+The next node holds the requests of such a key until the slot arrives, but `keys()` does not list
+it.
 """
 
 from collections import OrderedDict

@@ -14,5 +14,5 @@
     metrics        the figures of a scrape
 
 Sharded services and entities each carry the polls as calls, in their own module `watches`.
-docs/internals/watches.md describes the design.
+docs/internals/sharding.md describes the design.
 """

@@ -6,6 +6,11 @@ its recent changes, and a poll gets those that follow its version.
 Projections are a cache of this node, and do not move with their key. A poll with an unknown version
 gets the whole value. A projection that an earlier visit of the key has left is harmless, because
 each poll brings it up to date with the state.
+
+A passivated entity's projections lose their state and value at the next sweep, because even a range
+of a list shares the state's buffer. Watchers therefore cannot fill the memory that other entities
+need. The presence goes with the last projection of its key. `Watch.get` uses an existing
+projection, but leaves no new one behind.
 """
 
 from collections import deque

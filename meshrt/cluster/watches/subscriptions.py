@@ -6,6 +6,10 @@ unread message, so the mailbox has at most one.
 
 The subscription of a key moves with a digest of the value that the key has read last. On the next
 node it sends the current value only if that differs.
+
+Subscribing again with the same wrapper and presence changes nothing while a value is unread or on
+its way. A new subscription would queue its value last, so a key that subscribes on a timer, and
+takes longer than that timer, would never read a value.
 """
 
 from collections.abc import Callable, Generator

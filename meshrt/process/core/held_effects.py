@@ -16,6 +16,11 @@ The turn of an entity has such a queue from its first cast to a key. Its later s
 services join the queue, so that they do not overtake that cast. The queue is released when the turn
 has succeeded and its state is known to be storable. That cannot wait for the commit, because the
 calls of the next turn do not.
+
+`Timer.cancel` takes effect at once, because the timer could fire while the handler is preempted,
+and `discard` starts the timer again. `Group.local` already shows a held change of the key's own
+groups. If a key runs the inline handler of a plain service, it holds the sends of that handler, and
+releases them right after it.
 """
 
 from collections.abc import Callable, Generator

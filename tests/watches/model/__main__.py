@@ -1,6 +1,13 @@
 """Simulate watches under random faults, and check the runs against their guarantees.
 
 Usage: ./scripts/check watches [--seeds N] [--seed S] [--attribute entity|sharded]
+
+The nodes of the program write, read and subscribe, and two sharded keys subscribe too. A run has
+joins, stops and deployments of a build with a new field, or a build with other watches, or the
+faults of `Sim.chaos` with rejected commits.
+
+`--without` removes a safeguard, such as "read gate", after which the check must fail. To examine a
+failed seed, pass `--attribute entity --seed S --seeds 1 --full --traces DIRECTORY`.
 """
 
 import argparse

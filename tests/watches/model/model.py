@@ -7,6 +7,16 @@ then on, each of its lives has its own.
 A value does not name its state, because a watch hides most writes and a write may undo another. The
 model therefore assigns each value the earliest state that shows it and that keeps the order. If
 that fails, no other assignment would succeed.
+
+The model reads only the program's notes, and checks these rules:
+
+* Each value is the watch of a real state, which an entity has committed. Consecutive values differ.
+* No subscription or `Watch.get` gets an older value than any process had seen before it started,
+  and no subscription gets an older value than it had.
+* After the faults, each subscriber has the last value, and the presence has exactly the live
+  subscriptions.
+* Without faults, a subscriber appears once in the values of each subscription, and stays until it
+  leaves. A key that subscribes is exempt.
 """
 
 from collections import Counter, defaultdict

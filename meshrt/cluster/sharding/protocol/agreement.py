@@ -12,6 +12,11 @@ Suppose that a shard passes from node A to node B, while node C sends requests t
 
 Shards that keep their owner stay open. A node that joins or leaves changes its level in steps, one
 in each round, which bounds the keys that move at one time.
+
+All services share one view and one agreement, because a round costs every node two messages for
+each peer. A node starts no round while a new node is still connecting to the others. It follows a
+peer's higher round only once it has the same view, or each node that learns of a change late would
+cause another round.
 """
 
 from dataclasses import dataclass, field, replace

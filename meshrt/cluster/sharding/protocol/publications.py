@@ -15,6 +15,9 @@ excludes all publications of a node that has left the view.
 
 A slot that leaves early, in an unfinished round, also has a floor for each publisher whose marker A
 lacks. B passes on all publications above that floor.
+
+A node logs while a round is unfinished or while it expects keys. It drops the publications of a
+round when a later round has opened.
 """
 
 from collections import deque
