@@ -141,6 +141,8 @@ def test_grammar_accepts_all_programs_and_has_no_unused_rules() -> None:
 
 
 def test_operator_precedence_matches_the_parser() -> None:
-    rows = re.findall(r"^\| (`.*`) \|", PAGE, re.MULTILINE)
-    levels = [row.replace("\\", "").replace("`", "").replace("|2>", "SLOT") for row in rows]
-    assert levels == list(OPERATOR_LEVELS)
+    reference = (ROOT / "docs/reference/language.md").read_text()
+    section = reference.partition("\n## Operators\n")[2].partition("\n## ")[0]
+    _postfix, _prefix, *rows = re.findall(r"^\| (`.*?`) \| ", section, re.MULTILINE)
+    levels = [row.replace("\\", "").replace("`", "").replace("|N>", "SLOT") for row in rows]
+    assert levels[::-1] == list(OPERATOR_LEVELS)
