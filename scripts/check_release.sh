@@ -91,6 +91,7 @@ assert meshc.__file__.startswith(sys.prefix) and meshrt.__file__.startswith(sys.
     unprivileged python -m pytest --all -rfEs --durations 5 --junitxml "$work/tmp/tests.xml" \
         tests/cluster/test_mission_programs.py \
         "${session}[operating.md]" "${session}[workflows.md]" "${session}[mesh-in-python.md]" \
+        "tests/docs/test_python_samples.py::test_sample_behaves_as_its_readme_shows[embedded]" \
         tests/clients/test_python_client.py::test_client_starts_signals_awaits_and_cancels_runs \
         tests/unit/cli/test_init_command.py \
         tests/cluster/test_cluster_templates.py::test_project_passes_its_tests \

@@ -25,15 +25,12 @@ from tests.support.postgres.psql import psql
 pytestmark = pytest.mark.slow
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
-ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/topics/clients.md", ROOT / "docs/topics/django.md"}
+ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/topics/clients.md"}
 ONE_CLUSTER |= {ROOT / "docs/guide/07-application.md"}
-ONE_CLUSTER |= {ROOT / "docs/topics/tokens.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
-    "clients.md": ("fastapi", "httpx", "uvicorn"),
     "computing.md": ("numpy",),
-    "django.md": ("django",),
-    "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
+    "mesh-in-python.md": ("mypy",),
     "operating.md": ("prometheus_client",),
     "views.md": ("django", "psycopg"),
 }

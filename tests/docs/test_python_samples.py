@@ -17,6 +17,14 @@ from tests.docs.samples import SAMPLES, command, documented_output
 from tests.docs.shell import Shell, play
 from tests.support.free_ports import consecutive_ports, free_ports
 
+PACKAGES = {
+    "django_site": ("django",),
+    "embedded": ("fastapi", "httpx", "mypy"),
+    "interop": (),
+    "rooms": ("fastapi", "httpx", "uvicorn"),
+}
+"""The packages that each sample with a README needs."""
+
 
 def run(sample: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
@@ -85,3 +93,23 @@ def test_shop_behaves_as_its_readme_shows(tmp_path: Path) -> None:
         for session in sessions:
             play(shell, session, with_ports)
             shell.close()
+
+
+@pytest.mark.external
+@pytest.mark.parametrize("name", PACKAGES)
+def test_sample_behaves_as_its_readme_shows(name: str, tmp_path: Path) -> None:
+    """The sessions of a README share their directory and their background commands."""
+    for package in PACKAGES[name]:
+        pytest.importorskip(package)
+    sample = SAMPLES / "python" / name
+    shutil.copytree(sample, tmp_path, dirs_exist_ok=True, ignore=shutil.ignore_patterns(".*"))
+    with closing(Shell(tmp_path)) as shell:
+        ports = shell.reserve_cluster_ports() | {"8080": str(free_ports(1)[0])}
+
+        def with_ports(text: str) -> str:
+            return re.sub("|".join(ports), lambda match: ports[match[0]], text)
+
+        sessions = [b for b in blocks_of(sample / "README.md") if b.language == "console"]
+        assert sessions
+        for session in sessions:
+            play(shell, session, with_ports)

@@ -6,7 +6,7 @@ code starts and stops the runtime. A module therefore registers such state here,
 `lifecycle.run` clears it before and after each run.
 
 Do not register state that code may create outside of a run and use in the next one.
-docs/reference/python.md lists the process-wide state.
+docs/topics/mesh-in-python.md lists the process-wide state.
 """
 
 from typing import Final, Protocol

@@ -1,6 +1,34 @@
 """The placement of calls and the life cycle of Python workers, without I/O or a clock.
 
-docs/internals/python-workers.md explains the rules. All times are in seconds.
+All times are in seconds.
+
+A *claim* binds the calls of one attempt, or one `:process` call, to a worker. Each kind of claim
+has its own workers and queue, so an attempt never waits for a worker that it holds itself.
+
+    shared   an attempt, by default: the worker with the fewest calls, among one for each core
+    alone    an attempt of a call that has lost a shared worker: an idle worker, or a new one
+    process  a `:process` call: an idle worker, or a new one
+
+The last two kinds are *exclusive*. Such a claim waits while each core has a worker of its kind that
+uses the CPU. Imports and computations thus take turns, and calls that wait for I/O run in parallel.
+A timeout does not run while a call waits for a worker or for imports. `WorkerUse` keeps that
+account, and the rate of the step follows it. If a start fails twice, the queued calls panic with
+the cause.
+
+The node pings each worker at every tick while there are calls. The *pong* needs the GIL, and also
+the asyncio loop if that has calls. A shared worker gets only a few claims between two pongs, plus
+one for each reply, so a stuck worker captures little of a burst. If pongs are slow, threads compete
+for the GIL, and the timeout of each of the worker's n attempts runs at 1/n of its speed. Each call
+adds a little to the permitted delays, because the GIL goes to a random thread. A worker is never
+killed for a delay if all its calls belong to one attempt.
+
+While a worker's loop does not answer, its reading thread does. It names the async calls, the
+running one and its line. The timeout of the running task continues, those of the other tasks pause,
+and calls in threads are unaffected. The worker is replaced, but killed only when all its attempts
+wait for the loop, and none has had a reply for `_PATIENCE`.
+
+A worker that has not finished an import counts as much memory as the largest of its kind that has.
+Each kind can always start a worker, and a second one if the first is stuck.
 """
 
 from collections.abc import Hashable

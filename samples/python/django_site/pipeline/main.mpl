@@ -1,0 +1,5 @@
+import Flow
+
+fn main() do
+  Node.start_from_env().unwrap()
+end
