@@ -4,6 +4,22 @@ A client shares modules with its server, but has neither the server's settings n
 the build for a Python host or a Mesh client, each such global is therefore a function that returns
 the value, and that evaluates it on the first call. A program that serves other programs calls
 `evaluate_all` first, so that it fails at its start and not in a handler.
+
+Such a build has `Effects.has_lazy_globals`. The read itself triggers the evaluation, so no analysis
+has to predict which `let`s an impl or a closure needs. These cases have their own rules:
+
+* If a thread reads a `let` that needs a process, the `let` runs in a new process, and the thread
+  waits.
+* A service handler that reads a `let` is inline only if the initializer could be.
+* A job on another core gets the values that existed when the fork server started. A job that reads
+  another `let` runs in the main OS process.
+* The dispatch table of an impl for a Python class finds the class when a lookup fails
+  (`ByClass.defer`).
+* In a program that hosts entities outside a test or starts a node, `evaluate_all` runs before each
+  call from Python that needs a process, before the background start of hosting, and in
+  `Node.start`. The entity driver cannot wait for it, because a `let` may call an entity. If a call
+  starts the driver earlier, a new process evaluates the `let`s, and stored messages and runs wait
+  for it.
 """
 
 import os

@@ -1,6 +1,9 @@
 """The permission of a Python program to connect to the cluster that it names.
 
 The pytest plugin withdraws it before it imports any code of the application.
+
+`connect` and `MESH_CONNECT` then select a client that refuses every request, so the program does
+not fall back to `MESH_STORE` either. A fixture sets that client aside for one test.
 """
 
 from typing import Final, Literal

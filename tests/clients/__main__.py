@@ -5,6 +5,23 @@ Usage: ./scripts/check clients [--store NAME] [--only NAME,NAME] [--rounds N] [-
 A violated guarantee fails the run, which then prints the path of a folder with its history and the
 logs of its nodes. A delay above its limit is only marked, because the limits apply to an idle
 machine.
+
+The scenarios run on both stores:
+
+* Web servers. FastAPI under uvicorn and Django under `gunicorn --preload` have three workers each,
+  and reach three nodes through a TCP proxy. Under load, workers are reloaded, suspended and killed,
+  and replies are lost. The members and the epochs of the shards must stay the same. Then the node
+  with the most clients is killed, suspended and stopped, and the whole cluster is restarted. Each
+  call has no `id:`, and appends a unique token to an entity. No call may fail, and each token must
+  appear once, at the position that its call has returned. A last scenario removes the
+  deduplication, and requires this check to fail.
+* Crowds. One of 200 clients never reads, while it requests large replies and subscribes to a busy
+  group. Up to 1,000 clients stay idle, or reconnect at once from one address.
+* Memory. One token sends large values, requests large replies, cancels, or stops in the middle of a
+  message, on up to 200 connections. The node may grow by 512 MB, and no call of another caller may
+  fail.
+* Tokens. A client with a narrow token sends 100,000 mutated requests to a checked build. None may
+  crash a process, reach forbidden code or disturb another client.
 """
 
 import random

@@ -18,13 +18,14 @@ def add_options(parser: Parser) -> None:
     parser.usage = "meshc call [OPTIONS] [TARGET [ARGUMENT...]]"
     parser.epilog = (
         "exit status: 0 success, 1 failure without effect, 2 usage error, 3 the result is an Err, "
-        "4 unknown outcome, 5 the run has no result"
+        "4 unknown outcome, 5 the run has no result, 130 interrupted with an unknown outcome"
     )
     parser.add_argument(
         "target",
         metavar="TARGET",
         nargs="?",
-        help="a handler such as Order.place, a workflow, or WORKFLOW.result for a run's result",
+        help="a handler or a watch such as Order.place, Order.keys, a workflow, or WORKFLOW.result "
+        "for a run's result; add the module if the name is ambiguous, as in Orders.Order.place",
     )
     parser.add_argument(
         "arguments",
@@ -32,7 +33,8 @@ def add_options(parser: Parser) -> None:
         nargs="*",
         type=unicode_text,
         help="the key or the run's id, and then the arguments, each as JSON; a String "
-        "needs no quotes, and - reads standard input",
+        "needs no quotes unless it is empty, starts with a quote or a hyphen, or is null for a "
+        "String?; - reads standard input; put -- before an argument such as -1e5",
     )
     parser.add_argument(
         "--project",
@@ -52,7 +54,8 @@ def add_options(parser: Parser) -> None:
         type=_MILLISECONDS,
         default=30_000,
         metavar="N",
-        help="wait N milliseconds for the reply, or for the result of a run (default: 30000)",
+        help="wait N milliseconds for the reply, or for the result of a run (default: 30000); "
+        "connecting may take as long again, up to 5 seconds",
     )
     parser.add_argument(
         "--id",

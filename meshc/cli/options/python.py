@@ -8,7 +8,8 @@ lazy from meshc.cli.commands.python import python
 HELP = "generate Mesh declarations for Python code"
 DESCRIPTION = (
     "Print Mesh declarations for a Python module, function, class or value. This imports its "
-    "package."
+    "package, from the current directory only if none is installed. The types come from "
+    "annotations or .pyi files."
 )
 
 

@@ -46,7 +46,7 @@ def add_options(parser: Parser) -> None:
         metavar="PATH",
         type=non_empty_text,
         help="check the grants against this program (default: the project of the current "
-        "directory, if there is one)",
+        "directory; without one, the grants are not checked)",
     )
 
 

@@ -3,6 +3,11 @@
 A gateway makes these requests for its clients, and a Python host for `Stock.named(…)`. Unlike an
 ordinary cast, a delivery returns only when the message is in the receiver's mailbox. The sender's
 next request thus cannot overtake it, even through another gateway, and a flood meets backpressure.
+
+An attempt is repeated only after `NoProcess` or, for a cast, `Overloaded`, because neither has run
+the handler. A call that has timed out stays in the mailbox of a service that hangs. After such a
+call to another node, the sender asks that node for room before each call, until the service answers
+again.
 """
 
 from collections.abc import Callable, Generator

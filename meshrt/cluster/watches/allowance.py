@@ -3,6 +3,9 @@
 A small request can make the nodes keep a large value, and each list of arguments has its own. Equal
 watches share a value, so they are charged once. The key's node frees a value only at a later sweep,
 so its charge outlasts the last subscription.
+
+A value is measured again whenever it may have doubled. The allowance does not limit the CPU time
+for evaluations.
 """
 
 from collections import Counter

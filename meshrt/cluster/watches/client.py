@@ -1,4 +1,8 @@
-"""Subscriptions in a client. Each has a stream of its own, which starts again on a new gateway."""
+"""Subscriptions in a client. Each has a stream of its own, which starts again on a new gateway.
+
+The driver's thread only buffers the events. The reader decodes and applies them, because that can
+run the program's `impl Hash`. A reader that cannot apply a change asks for the whole value.
+"""
 
 from collections.abc import Generator
 from concurrent.futures import Future

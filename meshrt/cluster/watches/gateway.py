@@ -1,6 +1,10 @@
 """The operations on watches that a node performs for its clients.
 
 A subscription is an ordinary watcher of the gateway, so it shares a feed with the others there.
+
+Its presence ends with the connection. A new watcher waits for a fresh poll, so a request that the
+client repeats on another gateway yields no older value. If this build lacks the watch, the request
+sends the reason as an event, and stays open until a deployment closes the connection.
 """
 
 from collections.abc import Generator

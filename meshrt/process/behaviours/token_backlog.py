@@ -4,6 +4,16 @@ A gateway's budget covers a request only until its reply. A cast, or a call that
 outlives that, possibly on another node. The gateway therefore appends a *label* with the token's
 name and the decoded size to the arguments. The receiver's node charges that size for as long as it
 holds the arguments, and refuses further requests at a limit. The gateway then tries again.
+
+The charge covers mailboxes, running handlers and delayed casts, and the label stays with a request
+whose key moves or restarts. A key that moves takes its confirmed casts along, even if the new node
+is then above the limit. A token's request never waits in the slot of a key that moves or stops,
+because the gateway repeats it.
+
+Before a publication, the gateway asks each responsive peer whether half of the backlog is free.
+Each node charges for the message once, until the mailbox of each member is too short to contain it.
+The poll of `watch.get` has a label too, and so has the first poll of a feed that serves only one
+token.
 """
 
 from collections import defaultdict, deque

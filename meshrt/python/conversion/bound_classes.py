@@ -3,6 +3,10 @@
 A binding creates and reads the instances of its class. `meshrt.python.conversion.marshalling`
 converts the values of the fields. Reflection is imported on first use, because most programs bind
 no class.
+
+The parser turns a `:data` type into a bound struct with one field of type `Bytes`, whose stored
+name identifies the codec. Messages, the store and schemas therefore treat it like any struct, and
+its class identifies it where no static type is known.
 """
 
 import sys

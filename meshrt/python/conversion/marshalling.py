@@ -17,6 +17,14 @@ compiler therefore describes each type as a constant (`meshc.lower.foreign.descr
 Each descriptor is compiled once, into a *reader* for values from Python and a *writer* for values
 to Python. These are closures that call those of the type's parts. The functions of a declared
 type's fields are found when a value arrives, so that recursive types need no special case.
+
+Python sees a struct or a variant as a *record*: an instance of a subclass of the compiled class,
+which refers to the Mesh value, and converts a field on first use. Passing a large tree back and
+forth therefore costs only as much as Python reads, and an unchanged field returns as the original.
+A bound struct is converted at once.
+
+A generic `@python` function receives its descriptors as type evidence. So does a generic function
+that sends a value, but only if its type has a `DateTime` or `Json`.
 """
 
 from collections import deque

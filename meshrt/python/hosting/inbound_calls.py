@@ -2,6 +2,8 @@
 
 Each call runs in a new process. That process also converts the result, because only the scheduler's
 thread may read shared Mesh values. The call of a step is a job of that step, and stops with it.
+
+`meshc.effects.bound_to_processes` finds these functions. All others run in the calling thread.
 """
 
 from collections.abc import Callable, Generator

@@ -152,7 +152,10 @@ class Retry(RetryRequested):
 
 
 def current_step() -> Step:
-    """Return the step that has called this Python code. Raises `NotInStep` if there is none."""
+    """Return the step that has called this Python code. Raises `NotInStep` if there is none.
+
+    It also works in the async tasks that the code starts, and in `asyncio.to_thread`.
+    """
     # Simulated machines share the application's Python modules, but each has its own runtime.
     from meshrt.python.calls.callers import current_caller
     from meshrt.python.steps.context import Step

@@ -2,6 +2,9 @@
 
 The node imports the packages that it calls. A short-lived child runs the set-up and imports the
 others, so that a faulty deployment fails at its start and not in a step.
+
+The entry module's `__mesh_imports__` calls `prepare` before Trio starts. The node runs the set-up
+too, because it logs the exceptions of its workers, and an error tracker must see them.
 """
 
 import os

@@ -1,4 +1,10 @@
-"""The native resources of a Python worker: the thread pools of libraries, and unused memory."""
+"""The native resources of a Python worker: the thread pools of libraries, and unused memory.
+
+Allocators keep freed memory, so a worker that has handled large arrays would stay large. An idle
+worker that has grown therefore collects its cycles, and returns the free memory of Arrow's pool and
+of glibc. `malloc_trim` shrinks only glibc's main arena, so a worker uses no other, unless
+`MALLOC_ARENA_MAX` is set.
+"""
 
 import ctypes
 import gc

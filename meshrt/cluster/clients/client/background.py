@@ -2,6 +2,11 @@
 
 It does not use the scheduler, which cannot survive a fork. A forked child starts a new driver with
 its first request. That driver has a new id, so the child's requests never count as repetitions.
+
+The driver's thread also enforces the timeouts, so the program's code must never block it. A second
+thread passes its log lines to the program's handlers. The garbage collector can still run a
+finalizer in it, so a blocking call raises an exception there (`meshrt.system.threads`). uWSGI forks
+without Python's hooks, so each call also compares the id of its OS process.
 """
 
 import atexit

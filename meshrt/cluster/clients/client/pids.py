@@ -3,6 +3,10 @@
 Every request waits for its confirmation, also a cast. A caller thus has one open request, its
 requests stay in order, and none is left in a buffer when the program exits. A request whose
 connection is lost is never sent again, because a service would handle it twice.
+
+`Global.whereis` in a client is a real lookup, so a missing name and the equality of pids behave as
+on a node. `Stock.named` instead creates a pid that represents the name, which the gateway resolves
+for each request.
 """
 
 from collections.abc import Callable, Generator

@@ -1,4 +1,9 @@
-"""The client of a Mesh program, whose driver runs in the scheduler's nursery."""
+"""The client of a Mesh program, whose driver runs in the scheduler's nursery.
+
+A module that uses `Node.start_client` or `Node.start_client_from_env` declares that when it is
+imported (`loader.declare_client`). The entity runtime then does not start in the background,
+because `main` may connect late. `Node.start` and `Node.start_from_env` lift this restriction.
+"""
 
 from collections.abc import Generator
 from concurrent.futures import Future

@@ -3,6 +3,9 @@
 A request that can change an entity is identified by the client's random id and its number. The
 entity stores the reply under that identity, so any node can take a repetition
 (`meshrt.durable.entities.rules.replies`).
+
+The client's acknowledgements pass through its gateway to all members. A client that closes with no
+attempt unanswered lets an entity drop its whole entry.
 """
 
 from collections.abc import Callable, Hashable

@@ -3,6 +3,15 @@
 A request is charged on arrival with the most memory that it can need, and a reply until it has been
 sent. Without room, the node does not read from these clients, so further requests wait in their
 sockets. A client with the cookie has a budget of its own.
+
+For example, a client sends 60 lists of 1 MB. Each could have a million elements, so each is charged
+with about 70 MB. The gateway reads two of them, and the next when it has answered one. Small
+requests on other connections pass them, because large messages may use only half of the budget. The
+gateway sends a `Pong` each second, so that a waiting client stays connected.
+
+The record of a run has the size of a large result, so the gateway can reserve room before it reads
+the result. The size of other replies is unknown until they exist, so `window` limits the calls that
+start at once. A call schema is charged until its connection closes.
 """
 
 from collections import defaultdict

@@ -1,4 +1,20 @@
-"""The operations on services, names and groups that a node performs for its clients."""
+"""The operations on services, names and groups that a node performs for its clients.
+
+The key of a sharded service is a target like a pid or a name. The gateway passes its requests to
+the router (`meshrt.cluster.sharding.definition.KeyTarget`), but only for a handler that its own
+build has with the same signature, which excludes the stop handler. A cast travels as `ClientCast`,
+which moves with its key, and is answered once it is in the mailbox. The gateway does not retry if
+no node hosts the service.
+
+A subscription is a request that never ends. Its process joins the group, and sends each message as
+an event. When the connection is full or the process falls behind, it leaves the group and drops its
+mailbox. It reports the gap only when it has joined again, so a subscriber that then reloads its
+state misses nothing. Nodes do not repeat publications, and a new node accepts clients before it has
+connected to all peers. A node therefore reports a gap whenever a peer connects or disconnects.
+
+The request names the versions of the types in the group's messages. The gateway compares them only
+with its own build, because it must decode every message that it forwards.
+"""
 
 from collections.abc import Generator, Iterator
 from functools import partial
