@@ -9,7 +9,10 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 
 MAX_PENDING: Final = 100_000
-"""The number of messages by which a relay may fall behind the publishers."""
+"""The messages of a group that a node has not yet forwarded to a client or to Python code.
+
+Limit (clients, messages): The node drops them, and the subscription reports a gap.
+"""
 
 TOO_SLOW: Final = "the subscriber was too slow"
 
