@@ -9,6 +9,7 @@ run_mode           whether Mesh runs standalone, in a Python host or under the l
 service_manager    tells systemd that the program is ready
 restart_signal     defers SIGUSR2 until the launcher can handle it
 platforms          the error for features that Windows lacks
+extras             the command that installs an optional package
 connect_policy     keeps a Python test from connecting to the application's cluster
 crash_mode         the level of detail of crash reports
 muting             silences the output of a workflow during a replay

@@ -5,7 +5,9 @@ from importlib.util import find_spec
 lazy import json
 lazy from runpy import run_module
 
-MISSING = "Debugging needs debugpy: pip install 'mesh-lang-py[debug]'"
+from meshrt.system.extras import install_command
+
+MISSING = f"Debugging needs debugpy: {install_command('debug')}"
 
 
 def dap() -> int:

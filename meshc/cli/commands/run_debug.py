@@ -11,6 +11,7 @@ lazy from pstats import Stats
 from meshc.cli.commands.run import AROUND
 from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
+from meshrt.system.extras import install_command
 from meshrt.system.run_mode import RUN_MODE
 lazy from meshrt.program.debugger import examine
 lazy from meshrt.system.crash.report import EXAMINE
@@ -44,7 +45,7 @@ def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
     try:
         import debugpy
     except ImportError:
-        reporter.failure("--debug needs debugpy: pip install 'mesh-lang-py[debug]'")
+        reporter.failure(f"--debug needs debugpy: {install_command('debug')}")
         return False
     try:
         host, port = debugpy.listen(("127.0.0.1", port))

@@ -10,6 +10,7 @@ from meshc.reporting.reporter import Reporter
 from meshc.sim_options import add_sim_options, sim_options
 lazy from meshc.cli.commands.test import run_tests
 lazy from meshc.tools.testing.runner import Options
+lazy from meshrt.system.extras import install_command
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
@@ -106,7 +107,7 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--json cannot be used with --watch or --quiet")
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
-            "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"
+            f"--coverage requires coverage.py: {install_command('coverage')}"
         )
     if 0 < options.timeout <= 1000 * options.sim_seconds:
         raise UsageError("--timeout includes all seeds, so it must be longer than --sim-seconds")

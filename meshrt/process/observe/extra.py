@@ -4,6 +4,7 @@ from importlib import import_module
 from types import ModuleType
 
 from meshrt.system import log
+from meshrt.system.extras import install_command
 from meshrt.values.panic import StartupFailure
 
 
@@ -16,6 +17,5 @@ def load_extra(switch: str, module: str) -> ModuleType:
         return import_module(module)
     except ImportError as failure:
         package = (failure.name or module).partition(".")[0]
-        advice = "pip install 'mesh-lang-py[observe]'"
-        log.report("error", "mesh.crash", f"{switch} needs {package}: {advice}")
+        log.report("error", "mesh.crash", f"{switch} needs {package}: {install_command('observe')}")
         raise StartupFailure from None

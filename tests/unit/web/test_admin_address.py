@@ -1,5 +1,6 @@
 """The conditions under which `MESH_ADMIN` opens a port."""
 
+import shlex
 import sys
 
 import pytest
@@ -15,7 +16,8 @@ def test_missing_package_stops_the_start_with_one_line(
     monkeypatch.delitem(sys.modules, "meshrt.process.observe.prometheus", raising=False)
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
     assert run(lambda _me: print("started"), admin=True) == 1
-    error = "[error] MESH_ADMIN needs prometheus_client: pip install 'mesh-lang-py[observe]'\n"
+    install = f"{shlex.quote(sys.executable)} -m pip install 'mesh-lang-py[observe]'"
+    error = f"[error] MESH_ADMIN needs prometheus_client: {install}\n"
     assert [*map(without_times, capfd.readouterr())] == ["", error]
 
 
