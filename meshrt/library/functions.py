@@ -8,7 +8,7 @@ The `mesh` decorator pairs a Python implementation with its Mesh name and signat
 
 The type checker, lowering, the language server and `meshc doc` all read `LIBRARY`. The decorator
 returns the function itself, so it adds no call overhead. The docstring is the user's API reference.
-It is displayed as a single paragraph, and its first sentence is the summary.
+Empty lines separate its paragraphs, and its first sentence is the summary.
 
 A signature is a Mesh type in which single upper-case letters are type variables. Bounds such as
 `where T: Eq` may follow (`Number` covers Int, Float and Decimal). An overload with a different
@@ -129,10 +129,15 @@ class LibraryFunction:
         return f"{name}({listing}){rest}"
 
     @property
-    def doc(self) -> str:
-        """The documentation as a single paragraph, without the example."""
+    def paragraphs(self) -> list[str]:
+        """The paragraphs of the documentation, each on one line, without the example."""
         text, _, _ = self._documentation.partition("Example: ")
-        return " ".join(text.split())
+        return [" ".join(words) for part in text.split("\n\n") if (words := part.split())]
+
+    @property
+    def doc(self) -> str:
+        """The documentation on one line, without the example."""
+        return " ".join(self.paragraphs)
 
     @property
     def summary(self) -> str:

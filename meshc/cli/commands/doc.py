@@ -54,7 +54,9 @@ def _full_name(function: LibraryFunction) -> str:
 
 
 def _page(function: LibraryFunction) -> str:
-    lines = [function.heading, "", *_wrap_text(function.doc, "  ")]
+    lines = [function.heading]
+    for paragraph in function.paragraphs:
+        lines += ["", *_wrap_text(paragraph, "  ")]
     if function.example:
         lines += ["", "  Example:", indent(function.example, "    ")]
     if function.suspends or function.parks:

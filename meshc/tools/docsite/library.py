@@ -36,11 +36,12 @@ def _page(name: str, functions: list[LibraryFunction]) -> Page:
         anchor = function.name.replace("/", "-")
         title = function.name.partition("/")[0]
         page.entries.append(Entry(title, anchor, function.doc))
+        text = "".join(f"<p>{_html(paragraph)}</p>\n" for paragraph in function.paragraphs)
         example = code_figure(function.example) if function.example else ""
         parts.append(
             f'<section id="{escape(anchor)}">\n<h2><a href="#{escape(anchor)}"><code>'
             f"{highlight_code(function.heading)}</code></a></h2>\n"
-            f"<p>{_html(function.doc)}</p>\n{_marks(function)}{example}</section>\n"
+            f"{text}{_marks(function)}{example}</section>\n"
         )
     for type_name, declaration in declarations_for(functions).items():
         page.entries.append(Entry(type_name, type_name, declaration))

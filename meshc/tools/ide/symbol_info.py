@@ -224,7 +224,8 @@ def library_functions(name: str) -> list[LibraryFunction]:
 def library_signature(function: LibraryFunction) -> Signature:
     heading = function.heading
     name = function.name.partition("/")[0]
-    doc = function.doc + (f"\n\n```mesh\n{function.example}\n```" if function.example else "")
+    doc = "\n\n".join(function.paragraphs)
+    doc += f"\n\n```mesh\n{function.example}\n```" if function.example else ""
     if heading.startswith(f"{name}("):
         return _split(name, heading.removeprefix(name), doc)
     return Signature(name, [], heading.partition(" :: ")[2], doc)

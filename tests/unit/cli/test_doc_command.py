@@ -23,8 +23,10 @@ def test_function_page_has_signature_description_and_example(
     assert page(capsys, "String.split") == (
         "String.split(text :: String, separator :: String) -> List<String>\n"
         "\n"
-        "  Split a string at every occurrence of `separator`. The result includes empty\n"
-        "  strings. An empty separator matches before every character and at the end.\n"
+        "  Split a string at every occurrence of `separator`.\n"
+        "\n"
+        "  The result includes empty strings. An empty separator matches before every\n"
+        "  character and at the end.\n"
         "\n"
         "  Example:\n"
         '    String.split("a,,b", ",")  # => ["a", "", "b"]\n'
