@@ -11,7 +11,7 @@ DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {_ER
 TIMEOUT = 60
 
 _ATTRIBUTE = re.compile(r"@(entity)\b|@sharded(?:\(.*?\))?")
-# The features in the table "Differences from entities" of the language reference.
+# The features in the table "Differences from entities" of docs/topics/sharded-services.md.
 _OF_ONE_ATTRIBUTE = re.compile(
     r"receive do \||terminate do|, reply\||fn resume|fn view|\.keys\(|\.monitor\("
     r"|@workflow|Entity\.(advance|restart|database)|(?m:^import )"
