@@ -20,6 +20,18 @@ _ACTIONS = {
     "verify": "read every row with a build, and report the damaged or unreadable ones",
     "check": "run the conformance checks on an engine, in a scratch schema that touches no data",
 }
+_DETAILS = {
+    "export": "The program can keep running. FILE appears only when it is complete, and only its "
+    "owner can read it. After SIGKILL, a file .mesh-*.tmp remains beside it. The memory use "
+    "depends on the largest row, and not on the number of rows.",
+    "import": "The command refuses a file that is truncated, edited or from an unsupported "
+    "version, and a store that has data, belongs to another package or is in use. A node that "
+    "starts during an import waits for it, or on distributed SQL refuses the store.",
+    "verify": "Each finding has its table, its key and the reason. The exit status is 1 if there "
+    "is any. The count `journal` includes the pages of large states.",
+    "check": "The exit status is 0 if all checks pass, 1 if one fails or they cannot run, and 2 "
+    "for an invalid URL.",
+}
 
 
 def add_options(parser: Parser) -> None:
@@ -27,7 +39,9 @@ def add_options(parser: Parser) -> None:
         dest="action", metavar="ACTION", required=True, parser_class=Parser
     )
     export, import_, verify, check = (
-        actions.add_parser(name, help=text, description=f"{text[0].upper()}{text[1:]}.")
+        actions.add_parser(
+            name, help=text, description=f"{text[0].upper()}{text[1:]}. {_DETAILS[name]}"
+        )
         for name, text in _ACTIONS.items()
     )
     for action, stream in (export, "output"), (import_, "input"):
@@ -38,7 +52,11 @@ def add_options(parser: Parser) -> None:
             default="-",
             help=f"the export, or - for standard {stream} (default: -)",
         )
-    export.add_argument("--force", action="store_true", help="replace FILE if it exists")
+    export.add_argument(
+        "--force",
+        action="store_true",
+        help="replace FILE if it exists, or its target if it is a symbolic link",
+    )
     import_.add_argument(
         "--skip-runs",
         action="store_true",
@@ -51,12 +69,18 @@ def add_options(parser: Parser) -> None:
         default=".",
         help="the project directory or .mpl file (default: the current directory)",
     )
-    verify.add_argument("--json", action="store_true", help="print JSON")
+    verify.add_argument(
+        "--json",
+        action="store_true",
+        help="print one JSON object with `findings` (each with `table`, `type`, `key`, `row` and "
+        "`reason`), the counts `rows` and the notes `not_hosted`",
+    )
     check.add_argument(
         "url",
         metavar="URL",
         nargs="?",
-        help="sqlite:PATH, or a postgres:// or cockroachdb:// URL (default: $MESH_STORE)",
+        help="sqlite:PATH, or a postgres:// or cockroachdb:// URL (default: $MESH_STORE, which "
+        "keeps a password off the command line)",
     )
 
 
