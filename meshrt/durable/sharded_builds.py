@@ -3,6 +3,10 @@
 A key would lose its data if the build has renamed an optional field of its state, or if the service
 used to be an entity. The peers of a node report both in `StoredTypes`. The store shows the second
 even after all old nodes have stopped, so it is read before the first key starts.
+
+A store has no record of a sharded service, so only `@stored` refutes a rename. If the store cannot
+be read within `STORE_TIMEOUT`, the program logs a warning and starts. Tests and simulations skip
+the store.
 """
 
 import os

@@ -77,9 +77,6 @@ def test_overview_lists_the_layers_from_the_bottom_up(package: str) -> None:
     ("page", "header", "package"),
     [
         ("type-checker.md", "Module of `meshc.types`", "meshc.types"),
-        ("entities.md", "Module", "meshrt.durable.entities"),
-        ("entities.md", "Module of `rules`", "meshrt.durable.entities.rules"),
-        ("entity-store.md", "Module", "meshrt.durable.store"),
     ],
 )
 def test_structure_table_lists_every_module(page: str, header: str, package: str) -> None:

@@ -57,4 +57,7 @@ These are the acceptance scenarios and their tests. A path with a directory star
 30. No query of a view is stale, and every row equals `view` of its state: each test in
     `test_faults.py`, and `test_simulated.py`. There, the check fails without the view's writes.
 31. Rolling upgrades add and change a view: `test_view_upgrade.py` and `test_simulated.py`.
+
+Each fault names the nodes and keys whose calls may fail, and all other calls and queries must
+succeed. TCP proxies inject the network faults, so the tests need no privileges.
 """

@@ -1,4 +1,12 @@
-"""Entities under `Sim`: the history check with random faults, and single failovers."""
+"""Entities under `Sim`: the history check with random faults, and single failovers.
+
+To run a range of seeds, use this command:
+
+    meshc test tests/entities/simulated/bank.test.mpl -k "the history" --sim-seeds 0..10000
+
+The check must fail within 100 seeds if `REMOVED_SAFEGUARD` is `fence`, `deduplication`, `read
+gate`, `view update`, `view deletion` or, for clients, `client deduplication`.
+"""
 
 import re
 from pathlib import Path

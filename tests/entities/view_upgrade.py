@@ -1,4 +1,12 @@
-"""Rolling upgrades of `warehouse` that add and change a view, under load and with faults."""
+"""Rolling upgrades of `warehouse` that add and change a view, under load and with faults.
+
+1. A rolling upgrade adds a view. A node is killed during the fill, and PostgreSQL fails over.
+2. One node is rolled back, changes and deletes entities, and is upgraded again.
+3. A rolling upgrade changes which states have a row, and adds columns. No query may fail.
+
+Throughout, a plain SQL client reads the states and the relation in one snapshot, and computes the
+expected rows itself. Its query must either fail or find those rows.
+"""
 
 import time
 from contextlib import ExitStack, closing

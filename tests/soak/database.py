@@ -1,6 +1,6 @@
 """The store of the shop's soak test: PostgreSQL with a synchronous replica.
 
-The configuration follows "Database failover" in `docs/topics/entities.md`.
+The configuration follows "Failover" in `docs/topics/store.md`.
 """
 
 import threading

@@ -29,4 +29,20 @@
     testing        `Entity.advance` and `Entity.restart`
 
 docs/internals/entities.md describes the design.
+
+Each wait, retry and queue has its bound beside its constant. These have no bound of their own:
+
+* Waits of a stored message, for earlier turns, room, a load, a pin or the quarantine. Each turn
+  ahead of it has the turn timeout. A held cast waits until the failed cast succeeds or is
+  discarded.
+* Waits of a finished turn for the end of an outage, of a paged state for room, and of a member for
+  its admission. The callers have their timeouts.
+* Waits of a contender for a lease, of a release for the body's threads, and of a view for the
+  members that oppose it.
+* Waits of a leave for its `before_leave` hooks, which limit themselves, and of the program's exit
+  while stored casts keep arriving. An outage or a shutdown ends the latter.
+* Retries of the writer's operations, of claims and releases, of failed messages, of the upkeep of
+  views, of dialling a member, and of the driver after an internal error. Their delays are bounded.
+* Open calls, parked requests, queries and contenders, of which each calling process has one. Only
+  the disk limits stored messages, journals and retained requests.
 """

@@ -4,6 +4,11 @@ A member joins without types. Until it is admitted, it sends no call and commits
 so it claims no shard or lease. The admission is repeated after each join, and whenever the program
 loads further definitions. The writer runs one round of a step at a time between its other
 operations, so the member keeps committing during a long step.
+
+A call's default timeout restarts while a step makes progress, so that a script can outlast a long
+search. A member that imports a module late keeps its shards, and its finished turns wait. A program
+does not exit normally before its admission is decided. The store of a test has only one build, so
+it skips the check of the schema.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence

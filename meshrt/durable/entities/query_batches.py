@@ -2,6 +2,9 @@
 
 A member runs one store operation at a time, so a round trip for each process would bound the rate
 of all its work. Like a commit, a batch never waits for further items.
+
+A caller that arrives during a read waits for the next one, and thus sees every commit that preceded
+its query. After a `StoreFailure`, the batch is halved until the unreadable item is alone.
 """
 
 from collections.abc import Awaitable, Callable, Sequence

@@ -1,4 +1,14 @@
-"""`Entity.advance` and `Entity.restart`, which control the entities and keys of a test."""
+"""`Entity.advance` and `Entity.restart`, which control the entities and keys of a test.
+
+Mesh code, the log and the driver all read `meshrt.system.wall_clock`, which a test stops when it
+creates its store. `Entity.advance` stops at each stored timer and at each of `Driver.due_times`. It
+then waits until the inbox is idle and all `Driver.idle_checks` are true. Jobs stay in the main OS
+process while the clock is stopped, because a worker would read the real time.
+
+A delayed cast of a sharded service has a second timer in `TEST_MODE.timers`, and ignores its real
+one while the clock is stopped. The schedules of modules that the test file does not import do not
+run.
+"""
 
 from collections import Counter
 from collections.abc import Generator

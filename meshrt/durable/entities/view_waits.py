@@ -1,6 +1,13 @@
 """The treatment of queries that need a view which is not complete yet.
 
 The catalogue is read through connections of its own, so that no waiting query delays a commit.
+
+Before its first query, a program with entity types checks that the catalogue has its views. If not,
+it waits for its admission. After that, only a failed query reads the catalogue, and polls it while
+a view of this build is incomplete.
+
+`*` omits a column that the relation lacks, and SQLite reads its name in double quotes as a string.
+Before and after such a query, the pool therefore selects those columns with `LIMIT 0`.
 """
 
 import re

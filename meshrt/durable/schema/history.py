@@ -1,6 +1,20 @@
 """Comparison of a build with all schemas that a store has recorded.
 
 Data can outlive any number of builds, so the build must be able to read the data of each record.
+
+A record that has the new name does not refute an apparent rename, because its build may have
+started before there was data under the old name. The same holds for an optional field with a
+changed type, and for a moved field. The history refutes the guess only in these cases:
+
+* A record has both names.
+* The new definition has or had `@stored` with its own name. If the old one had it, that permits the
+  rollback.
+* A record has the new name, and only forced records have the old one.
+* A version of the same program has the parent and neither member, and was used between the two.
+* The new member's `@stored` avoids or restores a name that a record has.
+
+A rollback changes the order of the records. The admission therefore stores the last two refutations
+as `unrelated` marks in the build's own record. They apply in both directions.
 """
 
 from collections.abc import Sequence

@@ -21,5 +21,12 @@ caller_transaction  casts that an application stores in a transaction of its own
 transfer     snapshots, export and import
 conformance  the checks that every store must pass
 
-docs/internals/entity-store.md describes the design, and how to add a database.
+docs/internals/entities.md describes the design.
+
+Callers pass plain values and receive named rows. The store imports neither its callers nor the
+cluster, and decodes no stored value.
+
+To add a database, create a package with subclasses of `SqlStore`, `Dialect` and `Transaction`.
+Select it in `opening`, `pools` and `transfer`, and add it to the conformance tests. If a statement
+in `queries` must differ, give `SqlStore` an attribute for that part, like `CONTAINS`.
 """

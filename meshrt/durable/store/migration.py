@@ -1,4 +1,25 @@
-"""The migration of a store from the previous schema, which cannot be reversed."""
+"""The migration of a store from the previous schema, which cannot be reversed.
+
+Each change of the tables or of the formats of their rows needs a new `SCHEMA_VERSION`:
+
+1. Change the statements that create a store, also in `distributed/schema.py`.
+2. Let a program migrate the previous schema in `SqlStore.open`, in one transaction. Commands must
+   not migrate. First check the build against the old store, and wait until the old members have
+   stopped committing.
+3. Delete the rows of the members in that transaction, which fences a paused one. Add a column
+   without a default to their table, which keeps the old version from joining again.
+4. If an exported table changes, raise the version of the export format, and convert the previous
+   one.
+5. Test with the dumps in `tests/upgrade/stores`. The migrated tables must equal new ones, and a
+   migration that is killed at any statement must leave the store unchanged.
+
+Schema 6 lacks the senders of casts, and must have no pages, which its programs would overlook in
+their search for evidence. Its migration rewrites no row, because a checksum covers the sender only
+if there is one.
+
+CockroachDB cannot mix DDL and writes, so the distributed store migrates in repeatable steps, and
+raises the version last. The next program finishes an interrupted migration.
+"""
 
 from collections.abc import Awaitable, Callable
 from typing import Final

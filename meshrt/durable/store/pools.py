@@ -1,4 +1,12 @@
-"""Read-only pools on the database of a store, for a program's own queries of views."""
+"""Read-only pools on the database of a store, for a program's own queries of views.
+
+| Store | Connections |
+|---|---|
+| SQLite file | Threads open it with `mode=ro`, so they never take the write lock. |
+| Memory | Each reads a copy, because SQLite has no snapshots in memory. |
+| PostgreSQL | A query is one pipeline with its transaction, and leaves no setting behind. |
+| Distributed SQL | The same, but on any server. A query with a conflict is repeated. |
+"""
 
 import re
 from typing import Any, Final, NamedTuple

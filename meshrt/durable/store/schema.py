@@ -7,6 +7,29 @@ Everything about views is derived from the states, and a copy of the data leaves
 `view_id`, whose default marks a state as not filled, and all tables whose names start with
 `_mesh_store_view`. A program that writes states outside of a commit must make all views incomplete
 in the same transaction, as an import does.
+
+| Table | Contents |
+|---|---|
+| `_mesh_store` | The schema version, an identifier, the package name, and counters of changes |
+| `…_members` | The running programs: commit number, unreachable members, pins and schema digest |
+| `…_claims`, `…_stamps` | The owner and the epoch of each shard and lease, and its last change |
+| `…_controls` | Named integers that an operator sets |
+| `…_states` | The state of each entity, and the replies that deduplicate retries |
+| `…_messages` | Stored casts and timers |
+| `…_requests` | The replies to requests with an `id:` |
+| `…_journal`, `…_trims` | Journals and pages, and on PostgreSQL the start of each trimmed stream |
+| `…_schemas` | The schema of each admitted build |
+| `…_runs` | The state, executor and parent of each run |
+| `…_views`, `…_view_ID` | The catalogue of the versions of views, and their rows |
+| `…_view_hosts`, `…_view_failures` | The view that each member writes, and the failures of fills |
+
+The first program creates all tables in one transaction. A missing table is never created again,
+because an empty one would hide the loss. The store checks the version, the identifier and the
+package name at each join and after each failure, so a program never continues on a different store.
+
+Keys are bytes in the natural order of the keys, so they can contain NUL and no collation affects
+them. The indexes of messages let a member read neither future timers nor those of other members. No
+index covers a column that a normal update of a state changes.
 """
 
 import secrets
@@ -15,7 +38,7 @@ from typing import Final
 SCHEMA_VERSION: Final = 7
 """The version of the tables and of the formats of their rows.
 
-docs/internals/entity-store.md describes how to change it.
+`meshrt.durable.store.migration` describes how to change it.
 """
 
 PREVIOUS_SCHEMA: Final = 6

@@ -1,4 +1,11 @@
-"""Export and import of a store."""
+"""Export and import of a store.
+
+Each action is one long transaction on its own connection. The transaction of an import also creates
+the tables, or locks those of an empty store, so a node sees all rows or none.
+
+Nothing durable depends on the store's identifier, which nodes only compare with each other. The ids
+of old members remain in runs and in kept replies, where they count as evicted.
+"""
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager, nullcontext

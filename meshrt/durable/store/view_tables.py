@@ -2,6 +2,10 @@
 
 The versions of a view share a table. The *relation* is a read-only SQL view of the columns of one
 version. The table's columns have prefixes, so that none collides with `key` or `address`.
+
+The table keeps a removed column, which no relation shows. A row keeps its old value there until the
+next commit of its state, which resets every column that the writing version lacks. A version gets a
+table of its own if the shared one would have too many columns, or if the key's type differs.
 """
 
 import hashlib

@@ -14,4 +14,6 @@ use. The last four extend the tools of entities to the rows and requests of a hi
     verification  the checks of `meshc store verify`
     schemas       the check of a build against the store
     tracing       the spans of requests
+
+When a higher layer needs more, add a member to a protocol and implement it in entities.
 """

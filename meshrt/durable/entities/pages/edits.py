@@ -3,6 +3,15 @@
 It compares only identities, so it runs no code of the program. A version that shares its buffer or
 its dict with the stored one takes time in proportion to the updates between them. Any other version
 is scanned.
+
+| New version | Search |
+|---|---|
+| A list or a queue on the same buffer | The two bounds, and the leaves that are not shared |
+| A map or a set on the same dict | The keys that the undo links name |
+| Any other | The pages whose items are near their old distance from either end |
+
+A nested collection continues the chain at the same field or key. In a list, it continues that of
+the identical item, or else of the next replaced item. A wrong match costs only writes.
 """
 
 from bisect import bisect_left, bisect_right

@@ -3,6 +3,10 @@
 The tree describes the last *planned* version of the state, and `unconfirmed` has every page in
 which that may differ from the store. Each attempt to commit writes all of those pages. A retry and
 a rollback therefore need no rule of their own: the restored state is one more new version.
+
+A plan pauses after `_STEP` units of work, and not by the clock, so simulations stay deterministic.
+Its entity starts no turn in that time, and the others commit. A deletion and an operator's upgrade
+keep no page, and use new ids.
 """
 
 from typing import Final

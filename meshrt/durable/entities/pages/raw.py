@@ -1,6 +1,9 @@
 """Stand-ins for undecoded terms, which let a build divide a field that it does not declare.
 
 A stand-in converts its own parts only when they are used, so creating one takes constant time.
+
+An unknown field with chains is joined when it is loaded, so that it can leave the entity. It keeps
+its pages while its struct stays in place, and is otherwise divided again.
 """
 
 from collections.abc import Mapping

@@ -10,6 +10,10 @@ The eviction of a member follows its last commit, so the wait outlasts the holde
 eviction was premature. A holder that cannot stop, because it is in a thread, keeps the claim for as
 long as its member exists. After an eviction, the member claims the name again if it is still free.
 The rules perform no I/O, and all times are monotonic seconds.
+
+A winner does not release the claim during its wait, because the next holder would then start too
+early. A claim is released only after its body is quiescent, and each body gets a new epoch. No
+local contender starts before that, even after the node has joined under a new member id.
 """
 
 from collections import deque

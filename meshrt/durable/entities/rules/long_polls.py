@@ -2,6 +2,12 @@
 
 A parked request belongs to no activation. It therefore delays no other request and no handover, and
 its entity can be passivated. Only this owner can change the state while the shard is open.
+
+After each turn that changes the state, the owner evaluates the guards of the entity's parked
+requests. Those that pass go to the front of the queue, so they see a state that the next turn
+replaces. The polls of watches go to its end, because they may skip states. A rollback puts all of
+them back into the queue. The owner redirects a parked request when its shard closes, at its
+deadline, and after `MAX_PARKED_TIME`.
 """
 
 from collections.abc import Container, Iterable

@@ -7,6 +7,10 @@ because the evicted member's next commit fails.
 A member can be alive in the store although its peers cannot reach it. Each row therefore lists the
 members that it has no connection to. The largest connected group hosts the entities, and the other
 members are *isolated*.
+
+A member lists another as unreachable one lease after the loss of their connection, or at once if
+they were never connected. A program that waits to join allows the whole lease to each member that
+it has seen commit, and an isolated member allows it to all.
 """
 
 from collections import Counter

@@ -2,6 +2,8 @@
 
 Every member computes the same placement from the same rows, so there is no coordinator. Placement
 is only a preference. The claims in the store decide which member owns a shard.
+
+If all hosts of a type are leaving, they claim its shards, because their shutdown may still call it.
 """
 
 from collections.abc import Iterable, Iterator

@@ -14,6 +14,8 @@ further crash narrows the group of suspects that run together:
 
 A message is thus set aside after four crashes, and its neighbours have had an outcome before that.
 Calls are limited by their sender (`caller.Caller`).
+
+A message of a failed owner is a suspect only if it is fetched within `_SUSPICION_TIME`.
 """
 
 from typing import Final

@@ -2,6 +2,12 @@
 
 Each member rewrites the stale entities of its own shards. The turns are neither calls nor stored
 messages, so a crash leaves nothing behind: the marks of the states tell what remains to be done.
+
+A turn writes the state's row again with the new mark, or a tombstone for a row without a state. It
+writes no page unless it has applied an `upgrade`. A marked state thus has the state type of its
+version, which is why the digests of columns omit the upgrades. While the member has other requests,
+the batches are smaller, and the fill rests for as long as a batch took. The quarantine does not
+cover these turns.
 """
 
 from collections import deque

@@ -8,6 +8,9 @@ rely on the order of ids. A member also polls when its own timers fall due.
 
 A pass costs time in proportion to the backlog, so the next complete pass waits for a time in
 proportion to that cost. Meanwhile, passes over timers cover only those that have fallen due since.
+
+During a long pass over casts, each page also moves the entities of the newest casts to the front. A
+transaction with very many starts therefore delays the next one by only a few batches.
 """
 
 from bisect import bisect_left, bisect_right

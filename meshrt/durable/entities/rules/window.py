@@ -6,6 +6,8 @@ has them in memory anyway, until the owner has answered earlier ones.
 
 A request competes only with those of a similar size, so a burst of uploads delays no smaller call.
 The calls of handlers have windows of their own, because the requests in flight may wait for them.
+
+A request keeps its room until it is answered or its route is gone, even if its caller has given up.
 """
 
 from collections import Counter

@@ -12,5 +12,5 @@
     step        the step of the admission
     migration   the check before a migration of the store
 
-docs/internals/schemas.md describes the design.
+docs/internals/entities.md describes the design.
 """

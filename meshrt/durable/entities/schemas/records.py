@@ -2,6 +2,16 @@
 
 A build is recorded by a compare-and-swap on the whole table, so of two builds that start at the
 same time, the second is checked against the first.
+
+| Column | Contents |
+|---|---|
+| `digest`, `schema` | The hash of the schema, and its JSON text |
+| `used` | A number that orders the records by their last admission |
+| `absent` | The evidence that no search has found since then, and the marks, as JSON |
+| `checksum` | A CRC-32 of the digest and the text |
+
+A damaged record is ignored with a warning, so the check misses the conflicts with that build. A
+start of the record's own build repairs it.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,4 +1,16 @@
-"""The check at start-up, which refuses the build or records its schema."""
+"""The check at start-up, which refuses the build or records its schema.
+
+A refused Mesh program prints the message and exits with status 1, and the launcher does not restart
+it. A Python host or the REPL logs the message, fails each call with `Refused`, and repeats the
+check at the next call.
+
+With `MESH_SCHEMA_CHECK=warn`, the build continues, and its record has the mark `forced` until it
+passes a check. Such a record refutes no rename, and does not defend a default that was in conflict.
+The next start is therefore refused again, and the earlier build can return.
+
+The check puts the keys of removed fields whose names were used again into `RETIRED_FIELDS`, so that
+the decoder keeps them as unknown fields.
+"""
 
 import time
 from collections.abc import Callable, Sequence

@@ -1,4 +1,9 @@
-"""The first step of the admission, which imports the check of the schema on first use."""
+"""The first step of the admission, which imports the check of the schema on first use.
+
+A Python call fails if a copy of a bound struct could lose an unknown field. A removed field stays
+in the data, and must not cause that forever. A member with a bound struct therefore refreshes
+`DISUSED_FIELDS`, which has the keys that only records without members declare.
+"""
 
 import time
 from math import inf

@@ -1,4 +1,4 @@
-"""The views of a member's entity types. docs/internals/views.md describes the design.
+"""The views of a member's entity types. docs/internals/entities.md describes the design.
 
 hosting   the admission step, which is all that a store without views needs
 keeper    the creation, withdrawal, publication and removal of views

@@ -1,4 +1,7 @@
-"""The upkeep of the indexes of a view's table, which has those of all builds that write it."""
+"""The upkeep of the indexes of a view's table, which has those of all builds that write it.
+
+The member with the lowest id compares them with the database's, and makes the changes.
+"""
 
 from collections.abc import Callable
 from math import inf

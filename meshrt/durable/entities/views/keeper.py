@@ -2,6 +2,14 @@
 
 Every member that has a view does all of this, and the catalogue decides their races. Each call runs
 a few short statements between the writer's other operations.
+
+The admission tries the publication once, which publishes the view of an empty type before the first
+call. It refuses the build if another object has the view's name, or if the role cannot create the
+table. If a lock keeps the table from getting a column, the member writes a *partial* version
+without it, and tries again later.
+
+The keeper creates the relation again if a user has dropped it. If its table is gone or retired, it
+repeats the admission and fills a new one. Commits of the type fail until then, so no row is lost.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

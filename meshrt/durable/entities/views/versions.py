@@ -1,6 +1,15 @@
 """The choice among the versions of a view: which one can be read, and which are obsolete.
 
 The arguments are a reading of the catalogue, `entries`, and a later one of the members, `hosts`.
+
+The relation shows a version with the columns that all members write. A version that inherits from
+an exact one that is not mixed needs no fill. That covers a change of the indexes, the name or the
+order, and the removal of a column.
+
+A version that no member writes is *retired* when a member's version is complete, not mixed and not
+opposed. Otherwise it stays for `RETENTION`, so that a short rollback fills only the touched rows.
+It also stays while the relation shows it and a member needs that name, so that the next publication
+keeps the grants. The view of a type that no program hosts stays complete.
 """
 
 from collections.abc import Sequence

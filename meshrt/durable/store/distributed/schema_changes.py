@@ -2,6 +2,10 @@
 
 The server receives all statements of a change as one message, and stops at the first error. A node
 that is paused thus cannot separate a statement from the check that precedes it.
+
+A change tries its write to the catalogue and rolls it back, runs the DDL, and then repeats the
+write. The member reads the catalogue to learn the outcome, and any member continues a change that
+has stopped. The next change drops each table that has no version.
 """
 
 from collections.abc import Sequence

@@ -6,6 +6,10 @@ cannot cause a wrong result, because each SQL view fails unless its own version 
 There is no portable way to replace an SQL view. Each version therefore has a *spare name*, under
 which its SQL view gets the grants of the relation. Two renamings then exchange them. A renaming
 fails if its target exists, so only one of several members moves the old version away.
+
+The relation is missing between the two renamings, so it is replaced only if its columns change. On
+CockroachDB, a read of the system catalogue waits for every open transaction with DDL, in any
+database. The member's reads of it therefore have a high priority.
 """
 
 from collections.abc import Iterable, Mapping

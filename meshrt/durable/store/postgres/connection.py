@@ -3,6 +3,13 @@
 `meshrt.sql.postgres.session` serves Mesh processes and exchanges text. The store runs in a Trio
 task, and exchanges arrays of bytes. It prepares its statements only on a direct connection, so it
 also works through a connection pooler.
+
+A direct connection has its settings for the session. Through a pooler, a statement that sets them
+for the transaction precedes each statement, in the same round trip.
+
+The kernel of a frozen server still accepts connections, and a replaced primary may still run. An
+address that has missed a deadline is therefore tried last. When the store has moved to another
+address, the pools of queries close their connections to the previous one.
 """
 
 from collections.abc import Sequence

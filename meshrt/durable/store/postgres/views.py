@@ -1,4 +1,14 @@
-"""The SQL for the table and the relation of a view in PostgreSQL."""
+"""The SQL for the table and the relation of a view in PostgreSQL.
+
+Dropping the relation of a withdrawn view would wait for every transaction that has read it. The
+relation instead has a filter, which reads the catalogue with the query's snapshot, and raises `the
+view NAME is incomplete` (SQLSTATE 55000). A `UNION ALL` with an empty branch makes the relation
+read-only, and keeps `FOR UPDATE` from locking rows.
+
+Statements that need an exclusive lock give up almost at once, because the node's commits use the
+same connection. A new version keeps the grants on the relation and on its remaining columns, and
+gets no default privileges. It keeps a user's SQL views and comments only if it appends columns.
+"""
 
 from collections.abc import Sequence
 from functools import lru_cache

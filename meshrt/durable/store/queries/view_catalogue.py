@@ -1,7 +1,7 @@
 """The catalogue of views, with their creation, publication and removal.
 
-Each change is a compare-and-swap on the view's *generation*. docs/internals/views.md explains why a
-complete view then lacks no value. Every function that takes a store raises `StoreError`.
+Each change is a compare-and-swap on the view's *generation*. docs/internals/entities.md explains
+why a complete view then lacks no value. Every function that takes a store raises `StoreError`.
 """
 
 import hashlib
