@@ -39,10 +39,13 @@ protocol must append a field or announce a feature instead of increasing it.
 """
 
 MAX_MESSAGE = 64 * 1024 * 1024
-"""The maximum size of an encoded message in bytes. A larger one raises `TooLarge` at the sender.
+"""The encoded size of a message, call or reply between nodes.
 
-Fragmentation would allow larger messages, but encoding and decoding block the whole node. A 64 MiB
-string takes a third of a second on each side, and collections take longer.
+Limit (clusters, bytes): The sender panics, or a `send` whose status is read returns 3.
+
+The codec raises `TooLarge`. Fragmentation would allow larger messages, but encoding and decoding
+block the whole node. A 64 MiB string takes a third of a second on each side, and collections take
+longer.
 """
 
 MAX_TOKEN_MESSAGE = 17 * 1024 * 1024

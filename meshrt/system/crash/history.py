@@ -6,9 +6,13 @@ from typing import Any, Final
 
 _MAX_REPORTS: Final = 100
 
-# Each position gets at most this many reports in a window of this many seconds.
 _BURST: Final = 10
+"""The crash reports for one source line in 10 seconds.
+
+Limit (processes, reports): Further crashes at that line are only counted.
+"""
 _WINDOW: Final = 10.0
+"""The seconds in which `_BURST` applies."""
 
 
 class CrashHistory:
