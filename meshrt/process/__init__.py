@@ -15,6 +15,6 @@
     sockets            the reactor for the sockets of servers and databases
     multicore          a pool of OS processes for CPU-bound jobs
 
-Trio is imported when a program runs, not when `api` is imported. docs/internals/scheduler.md
+Trio is imported when a program runs, not when `api` is imported. docs/internals/runtime.md
 describes the design.
 """

@@ -1,6 +1,6 @@
 """The names of the actor runtime that generated code and the standard library import.
 
-`generated-code.md` and `scheduler.md` in docs/internals describe the contract with generated code.
+`compiler.md` and `runtime.md` in docs/internals describe the contract with generated code.
 """
 
 from meshrt.process.core import spawning

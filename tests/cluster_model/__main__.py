@@ -1,6 +1,23 @@
 """Command line for deterministic cluster simulation.
 
 Usage: ./scripts/check cluster --runs N [--seed S] [--nodes A-B], or ./scripts/check cluster --cost
+
+Whole clusters run in one OS process, with the real state machines, codec and handshake, a simulated
+network and a virtual clock. The command prints the seeds that violate an invariant, and `--runs 1
+--seed S` replays one and prints its events.
+
+The seed selects a race for names, such a race with unresponsive nodes, permanently broken
+connections, or a random history. A history has delays, cuts and partitions; crashes, restarts and
+duplicate names; stopped or slow nodes; simultaneous connects and discovery; and remote calls,
+crossing links and competing registrations.
+
+Each lost node must cause exactly one `:nodedown`, after all other effects of the loss. No message
+on a live session may be duplicated, lost or reordered. `simulated_cluster` has the invariants of a
+settled cluster.
+
+`tests/simulator/programs/cluster` also runs the driver, the scheduler and the store. This model
+remains necessary because it inspects the state of each node, runs up to 100 nodes and is much
+faster.
 """
 
 import argparse

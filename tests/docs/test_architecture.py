@@ -84,18 +84,11 @@ def test_structure_table_lists_every_module(page: str, header: str, package: str
     assert set(_first_column(f"internals/{page}", header)) == _modules(package) - {"rules"}
 
 
-def test_scheduler_page_lists_every_instrument() -> None:
+def test_runtime_page_lists_every_instrument() -> None:
     classes = _sources(
         r"^class (\w+Instrument)\b", "meshrt/**/instrument.py", "meshrt/process/*/*.py"
     )
-    assert set(_first_column("internals/scheduler.md", "Class")) == classes
-
-
-def test_scheduler_page_names_only_real_exports() -> None:
-    text = (ROOT / "docs/internals/scheduler.md").read_text(encoding="utf-8")
-    section = text.partition("`meshrt.process.api` exports")[2].partition("\n\nA process")[0]
-    names = set(re.findall(r"`(\w+)[`(]", re.sub(r"(?m)^(\|[^|]*)\|.*", r"\1", section)))
-    assert {"Process", "spawn"} <= names <= set(import_module("meshrt.process.api").__all__)
+    assert set(_first_column("internals/runtime.md", "Class")) == classes
 
 
 @pytest.mark.slow

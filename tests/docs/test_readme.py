@@ -310,7 +310,6 @@ EXECUTED = {
         "docs/guide/from-ray-and-akka.md",
         "docs/internals/generated-code.md",
         "docs/internals/optimizer.md",
-        "docs/internals/scheduler.md",
         "docs/topics/clients.md",
         "docs/topics/computing.md",
         "docs/topics/mesh-in-python.md",

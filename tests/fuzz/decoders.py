@@ -2,6 +2,11 @@
 
 Each target builds one input from a random generator. It raises `Broken` if the input violates an
 invariant, and lets unexpected exceptions from the code under test propagate.
+
+A decoder may raise only `ProtocolError`, `HandshakeFailed` or, for a term, `UnknownType`. An audit
+hook verifies that no input makes the interpreter compile, import, open or execute anything. Run the
+targets with `./scripts/check fuzz --inputs 1000000`. If atheris is installed, `--guided` adds
+coverage guidance.
 """
 
 import random

@@ -1,6 +1,11 @@
 """Command line for the stress tests.
 
 Usage: ./scripts/check stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]
+
+The programs look for bugs that appear only in long runs. They check themselves under preemption
+(`fire`), under random kills (`storm`), against a model of links and monitors (`signals`), over days
+of mock time (`tickers`), and with HTTP clients that vanish (`web`). The test suite runs each
+briefly.
 """
 
 import argparse

@@ -3,6 +3,9 @@
 The runtime's HTTP server needs a scheduler, which the launcher cannot have because it forks. This
 server therefore reads only the request line and `Host`, and closes each connection after one
 response. It never blocks, and its clients are untrusted.
+
+The checks and the metrics are requested over the nodes' socket pairs. Concurrent clients share one
+request, and a node has at most one unanswered request of each kind.
 """
 
 import math

@@ -1,4 +1,10 @@
-"""The output of the nodes: whole lines, each marked with the name of its node."""
+"""The output of the nodes: whole lines, each marked with the name of its node.
+
+At first the launcher reads a node's pipe only while its own buffer for that stream is empty. A slow
+reader therefore blocks the nodes' writes, but not restarts or signals. Once a node has become a
+server, the launcher always reads, and drops what it cannot write. Each node reads its count of
+dropped bytes from shared memory.
+"""
 
 import json
 import mmap

@@ -1,4 +1,10 @@
-"""One run of a node as the launcher sees it: an OS process, its reports and its termination."""
+"""One run of a node as the launcher sees it: an OS process, its reports and its termination.
+
+A stuck node first receives SIGVTALRM, on which `faulthandler` writes the stacks to a pipe and the
+node dies. SIGKILL follows after `KILL_SECONDS`. After that time again, the node counts as exited,
+because a process in uninterruptible sleep may never be reaped. The launcher never waits for the end
+of a pipe, which a subprocess could hold open.
+"""
 
 import json
 import math

@@ -10,4 +10,8 @@ docs/reference/compatibility.md describes the guarantees.
     runs        the workflows that run `@cluster` functions
     held_keys   the keys whose submitters do the work themselves
     api         the implementation of `Continuity`, and the submission of startup functions
+
+The package has no protocol and no executor of its own. It builds on entities, workflows and
+`Node.call`. The compiler checks the route wrappers (`meshc.types.expressions.clustered_routes`),
+and each module declares its work and its routes (`meshrt.process.cluster_functions`).
 """

@@ -2,6 +2,12 @@
 
 A record's state is the tuple of its fields, or `()` if the key is unknown. A caller may repeat a
 call whose outcome it does not know. A repeated `begin` counts as a further attempt.
+
+The turn that accepts a submission casts the start of a run. One named timer deletes a finished
+record, and rejects work whose function no node has after the retention time. For a held key, it
+checks that the node of the submitter is still a member. The schemas before 3 stored all work
+without a run, so the same check starts a run for such a record, one lease time after the eviction
+of the node of its last attempt.
 """
 
 from collections.abc import Callable, Generator

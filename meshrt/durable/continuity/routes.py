@@ -3,6 +3,9 @@
 A node offers a handler by registering a global name, and other nodes run it with `Node.call`. No
 store is involved. Middleware runs on the node that received the request. So does the handler if no
 other node offers it.
+
+The receiving node ranks the offering nodes, and calls the first. A node declines a request that has
+crossed the withdrawal of its offer, which does not count as an attempt.
 """
 
 from collections.abc import Callable, Generator

@@ -3,6 +3,14 @@
 Each function is a workflow with one step, which only the builds with that function host. The run's
 parent is the record of the key. The step tells it of each attempt, and takes the payload from it.
 The last turn of the run casts the outcome to it, and deletes the run.
+
+The dispatcher of workflows thus provides the placement, the slots, the failover and the isolation
+of work that crashes its node. A function without parameters has a second workflow for its startup,
+whose runs are exempt from the slots. Both kinds are paused until the node is ready.
+
+The record refuses an attempt of a run that it has given up, and a second attempt of `@cluster(1)`.
+The executor reports the end of the step only when its process is quiescent. A drain spares only
+keyed work that runs at most once. A run is blocked when `slots.is_culprit` blames it for a crash.
 """
 
 from collections.abc import Generator

@@ -3,6 +3,11 @@
 A CPU-time timer (`ITIMER_PROF`) samples the running process every 10 ms. There is no overhead while
 the program is idle or is not being observed. Sampling needs Python's main thread, which receives
 the signals, and is not available on Windows.
+
+Sampling starts with the first query of `meshc observe`, and stops 10 seconds after the last. A
+sample counts for the running process, and for the key for which the code works. A short handler has
+no process of its own, so its key is found in the running turn or in the variables of the
+interrupted frames. A turn therefore costs nothing more on a node that is not observed.
 """
 
 import atexit

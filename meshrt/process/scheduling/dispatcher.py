@@ -11,6 +11,9 @@ actors, which still get at least half of the CPU.
 While the dispatcher sleeps, a Trio task may directly step the processes that it makes runnable
 (`in_turn`). This saves an iteration of Trio's loop, which is a large part of the cost of a single
 incoming message.
+
+If a timer is due while carriers are starting, their processes first get one turn. A short timeout
+therefore does not overtake a process that was just spawned.
 """
 
 import os

@@ -22,6 +22,13 @@ update. Every frame between the signal and the dispatcher's step must therefore 
 
 Only Python's main thread receives signals, and Windows has no interval timer. Without the timer, a
 CPU-bound actor holds the CPU until `thread_preemption` is started.
+
+Outside of such a safepoint, the handler sets the budget of the process to zero, so that its next
+`receive` or inline query yields. If it has not yielded by the next signal, the timer fires every 30
+µs until it hits a safepoint. In the next time slice of that process, the retries start at the first
+signal, because it would otherwise get twice the CPU time of all others together. Retries would make
+a large publication five times as slow, so the handler sets `scheduler.overrun` instead, and the
+publisher is preempted afterwards.
 """
 
 import signal

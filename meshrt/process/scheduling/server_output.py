@@ -8,6 +8,9 @@ object beneath `sys.stdout` is replaced, and not `sys.stdout` itself, because li
 references to the stream.
 
 Code in this module is not preemptible.
+
+A pipe with a relay thread would cover C code too. However, it would lose the last lines before a
+crash, and deadlock with C code that prints while it holds the GIL.
 """
 
 import io
