@@ -27,6 +27,7 @@ pytestmark = pytest.mark.slow
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 ONE_CLUSTER = {ROOT / "README.md", ROOT / "docs/topics/clients.md"}
 ONE_CLUSTER |= {ROOT / "docs/guide/07-application.md"}
+ONE_CLUSTER |= {ROOT / "docs/topics/local-clusters.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "computing.md": ("numpy",),

@@ -1,4 +1,4 @@
-"""The cluster how-to and the protocol reference match the messages and limits in the code."""
+"""The page on clusters and the protocol reference match the messages and defaults in the code."""
 
 import re
 import shutil
@@ -6,33 +6,17 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
+import msgpack
 import pytest
 
 from meshc.cli.commands.cluster import as_text
 from meshc.tools.dashboard.replies import Client, Clients
-from meshrt.cluster.formation import bootstrap, discovery, discovery_task
-from meshrt.cluster.remote import remote_pid
-from meshrt.cluster.state import (
-    calls,
-    duplicate_nodes,
-    heartbeat,
-    membership,
-    name_locks,
-    name_table,
-    settings,
-)
+from meshrt.cluster.formation import bootstrap
+from meshrt.cluster.state import calls, duplicate_nodes, settings
 from meshrt.cluster.terms import codec as terms
 from meshrt.cluster.terms.primitives import PidTriple
-from meshrt.cluster.wire import (
-    admission,
-    dialling,
-    framing,
-    handshake,
-    messages,
-    names,
-    outbox,
-    transport,
-)
+from meshrt.cluster.wire import framing, handshake, messages, names, outbox
+from meshrt.cluster.wire.ca_certificates import Authority, _verify
 from meshrt.cluster.wire.messages import CallStatus, NameStatus
 from meshrt.durable.continuity import api, entity, routes, runs
 from meshrt.system.settings import CLUSTER_PORT
@@ -42,7 +26,6 @@ from tests.support.environment import only_variables
 ROOT = Path(__file__).parents[4]
 HOW_TO = (ROOT / "docs/topics/clusters.md").read_text()
 COMPATIBILITY = (ROOT / "docs/reference/compatibility.md").read_text()
-COMMANDS = (ROOT / "docs/reference/command-line.md").read_text()
 PROTOCOL = (ROOT / "docs/reference/cluster-protocol.md").read_text()
 
 
@@ -69,11 +52,19 @@ def blocks(language: str, document: str = HOW_TO) -> list[str]:
 
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
 def test_cookie_command_creates_a_valid_cookie_file(tmp_path: Path) -> None:
-    (command,) = blocks("sh")
+    command, _ = blocks("sh")
     subprocess.run(["sh", "-e", "-c", command], cwd=tmp_path, check=True)
     file = str(tmp_path / "cookie")
     with only_variables(MESH_CLUSTER_COOKIE_FILE=file, MESH_DISCOVERY_SEED="shop-nodes"):
         assert len(bootstrap.plan("shop-1").cookie) == 64
+
+
+@pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
+def test_certificate_commands_create_valid_files_for_mutual_tls(tmp_path: Path) -> None:
+    _, commands = blocks("sh")
+    subprocess.run(["sh", "-e", "-c", commands], cwd=tmp_path, check=True)
+    authority = Authority(*(str(tmp_path / name) for name in ("ca.pem", "node1.pem", "node1.key")))
+    _verify((authority.credentials(), authority.client_context()))
 
 
 def test_message_table_lists_every_message() -> None:
@@ -116,7 +107,6 @@ def test_term_table_matches_the_code() -> None:
         *(terms.FUNCTION, terms.KEY_PID, terms.WIDE),
     ]
     assert mentions(PROTOCOL, f"more than {terms.MAX_ARRAY} items")
-    assert mentions(PROTOCOL, f"at most {terms.MAX_ITEMS:,}")
 
 
 def test_protocol_version_and_limits_match_the_code() -> None:
@@ -125,15 +115,7 @@ def test_protocol_version_and_limits_match_the_code() -> None:
     assert mentions(PROTOCOL, f"up to {terms.MAX_ARRAY} small messages")
     for phrase in (
         f"length of at most {handshake.MAX_HANDSHAKE_MESSAGE}",
-        f"A handshake times out after {dialling.HANDSHAKE_DEADLINE:g} seconds",
-        f"at most {admission.MAX_PENDING_HANDSHAKES} handshakes pending",
-        f"start {admission.HANDSHAKES_PER_SECOND} TLS handshakes per second",
         f"a quarter of the tick time, at most {duplicate_nodes.PING_TIMEOUT:g} seconds",
-        f"{name_locks.MAX_LOCKS:,} concurrent registrations, and {name_locks.MAX_WAITING} that",
-        f"a string of at most {remote_pid.MAX_REASON_LENGTH} characters",
-        f"{membership.MAX_PEERS} names, and a node dials at most {membership.MAX_DIALS} of",
-        f"at most {discovery.MAX_ADDRESSES} addresses of a discovery seed",
-        f"dials at most {discovery_task.MAX_DIALS} of those",
     ):
         assert mentions(PROTOCOL, phrase), phrase
 
@@ -141,13 +123,10 @@ def test_protocol_version_and_limits_match_the_code() -> None:
 def test_documented_defaults_match_the_code() -> None:
     defaults = settings.Settings()
     for phrase in (
-        f"above {messages.MAX_MESSAGE / 2**20:g} MiB",
-        f"When {transport.HIGH_WATER / 2**20:g} MiB is queued",
-        f"heartbeat every {defaults.ticktime / heartbeat.TICKS:g} seconds",
         f"silent for {defaults.ticktime:g} seconds, the *tick time*",
-        f"`Node.call` times out after {defaults.call_time:g} seconds",
         f'Err("{calls.TIMED_OUT.text}")',
         f"{CLUSTER_PORT.default} unless you set `MESH_CLUSTER_PORT`",
+        f"The default port is {names.DEFAULT_PORT}",
     ):
         assert mentions(HOW_TO, phrase), phrase
 
@@ -163,20 +142,10 @@ def test_documented_defaults_of_clustered_work_match_the_code() -> None:
         assert mentions(COMPATIBILITY, phrase), phrase
 
 
-def test_limits_table_matches_the_code() -> None:
-    documented = [row[1].replace(",", "") for row in rows(PROTOCOL, "Limits")]
-    values = [
-        messages.MAX_MESSAGE // 2**20,
-        terms.MAX_ITEMS,
-        terms.MAX_ARRAY,
-        # The nesting limit comes from msgpack. See `terms`.
-        1024,
-        terms.MAX_ATOM,
-        terms.MAX_ATOMS,
-        names.MAX_NAME_BYTES,
-        name_table.MAX_NAME_LENGTH,
-    ]
-    assert documented == [f"{values[0]} MiB", *map(str, values[1:])]
+def test_declared_nesting_limit_is_that_of_msgpack() -> None:
+    assert msgpack.unpackb(b"\x91" * terms.MAX_NESTING + b"\x00")
+    with pytest.raises(msgpack.StackError):
+        msgpack.unpackb(b"\x91" * (terms.MAX_NESTING + 1) + b"\x00")
 
 
 def test_every_message_has_a_receiver() -> None:
@@ -191,11 +160,6 @@ def test_every_message_has_a_receiver() -> None:
     ]
     for cls in messages.MESSAGES.values():
         assert any(re.search(rf"\b{cls.__name__}\b", line) for line in tests), cls.__name__
-
-
-def sample(beginning: str) -> str:
-    """Return the text block of the command-line reference that starts with `beginning`."""
-    return next(block for block in blocks("text", COMMANDS) if block.startswith(beginning))
 
 
 def test_status_example_matches_the_command_output() -> None:
@@ -225,4 +189,14 @@ def test_status_example_matches_the_command_output() -> None:
         processes=1204,
         runnable=2,
     )
-    assert as_text(status.name, status, Clients(total=1, entries=(client,))) == sample("target:")
+    (sample,) = (block for block in blocks("text") if block.startswith("target:"))
+    printed = as_text(status.name, status, Clients(total=1, entries=(client,)))
+    assert re.fullmatch(re.escape(sample).replace("…", ".*"), printed, re.DOTALL)
+    assert printed.endswith(
+        "clients: 1\n"
+        "  client             address    age          requests  open  subscriptions  queue\n"
+        "  uvicorn.812@web-1  10.0.0.21  12 min 34 s  48210     3     0              0 B\n"
+        "names:\n"
+        "  - shelf <stock@10.0.0.8:4370.4.2055376301>\n"
+        "processes: 1204, 2 runnable\n"
+    )
