@@ -9,6 +9,11 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 DEFAULT_LIMIT = 10
+"""The CPU time of one seed, unless `--sim-limit` changes it.
+
+Limit (simulation, seconds): The seed is truncated when all its processes next wait. It fails if
+they stay busy for a whole limit.
+"""
 
 _NUMBER = "[0-9]{1,18}"
 _POSITIVE = "[1-9][0-9]{0,8}"

@@ -9,7 +9,10 @@ from typing import Final
 from meshrt.values.printer import format_value
 
 ACTION_SECONDS: Final = 30
-"""The virtual seconds for which a finished test waits for the functions of `Sim.at`.
+"""The virtual time for which a finished test waits for the functions of `Sim.at`.
+
+Limit (simulation, seconds): The run stops waiting. The test fails if such a function finishes in no
+seed.
 
 A suggested regression test is late by at most the time of a graceful shutdown.
 """

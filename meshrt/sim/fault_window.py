@@ -10,6 +10,11 @@ from meshrt.sim.kernel import sim
 from meshrt.system import settings
 
 _RECOVERY_SECONDS: Final = 30.0
+"""The virtual time after its repair for which a fault excuses failed calls. Twice the longest
+heartbeat timeout or lease time applies if that is longer.
+
+Limit (simulation, seconds): A later call that panics fails the run.
+"""
 
 # For each cause, the time at which its last fault was or will be over.
 _ends: Final[dict[object, float]] = {}

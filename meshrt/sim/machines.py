@@ -40,12 +40,28 @@ _RUNTIME: Final = (
 )
 
 _CALL_SECONDS: Final = 60.0
+"""The virtual time of a call of `Sim.on`.
+
+Limit (simulation, seconds): The call returns `Err("timeout")`.
+"""
+
 _ACTION_POLL_MS: Final = 50
 
-# The machines run on after the test, for longer than the default timeout of a call. The limit on
-# steps bounds the cost of a busy program, and unlike CPU time it is the same on every computer.
 _AFTERMATH_SECONDS: Final = 10.0
+"""The virtual time for which the machines keep running after the test's function has returned.
+
+Limit (simulation, seconds): The run passes, so a later panic goes unnoticed.
+
+It is longer than the default timeout of a call.
+"""
+
 _AFTERMATH_STEPS: Final = 1000
+"""The scheduling steps that processes may take after the test's function has returned.
+
+Limit (simulation, steps): The run passes, so a later panic goes unnoticed.
+
+This bounds the cost of a busy program, and unlike CPU time it is the same on every computer.
+"""
 
 # The delay of `Sim.on`, in which a machine that has just started gets to run its `main`.
 _CALL_DELAY: Final = 0.001

@@ -36,8 +36,12 @@ _REQUIREMENTS: Final = {
     "timeouts": ("meshrt.durable.entities.runtime", "meshrt.cluster.node.driver"),
 }
 
-# The seconds for which a stopped program may drain before it is killed and restarted.
 _GRACE_PERIOD: Final = 120.0
+"""The virtual time in which a machine that `Sim.chaos` stops must exit.
+
+Limit (simulation, seconds): The machine is killed and restarted.
+"""
+
 _EXIT_POLL_INTERVAL: Final = 0.05
 
 _SHORT_TIMEOUTS_SHARE: Final = 0.5

@@ -10,8 +10,11 @@ from meshrt.sim.kernel import Incarnation, Machine, Waiter, sim
 if TYPE_CHECKING:
     from meshrt.process.api import Process
 
-# The virtual seconds between SIGTERM and SIGKILL.
 _GRACE: Final = 60.0
+"""The virtual time in which a machine must exit during `Sim.deploy` or `Sim.rolling_deploy`.
+
+Limit (simulation, seconds): The machine is killed, and starts with the new program.
+"""
 
 
 class _Replacement:

@@ -65,6 +65,10 @@ _AIMED_SHARE: Final = 0.75
 _EARLY_SHARE: Final = 0.3
 
 _MAX_FAULTS: Final = 10
+"""The faults of one call of `Sim.chaos`. Five delays, stalls or repeats count as one.
+
+Limit (simulation, faults): A longer call injects no more. Call it several times.
+"""
 
 # These kinds hardly disturb the other work, so a plan can have several in place of another fault.
 _MILD_KINDS: Final = ("delay", "stall", "repeat")
@@ -73,9 +77,19 @@ _MILD_PER_FAULT: Final = 5
 _INSTANT_KINDS: Final = ("reset", "repeat")
 
 _MAX_DELAY: Final = 8000
+"""The duration of a delay or a stall that `Sim.chaos` injects.
+
+Limit (simulation, milliseconds): A longer one needs `Sim.delay` or `Sim.stall`.
+"""
 
 _SHORTEST: Final = 100
+
 _MAX_SKEW: Final = 60_000
+"""The amount by which one fault of `Sim.chaos` moves a wall clock.
+
+Limit (simulation, milliseconds): A larger offset needs `Sim.skew`.
+"""
+
 _MIN_TIMEOUT: Final = 1000
 
 

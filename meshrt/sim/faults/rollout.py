@@ -34,8 +34,14 @@ _AIM_SECONDS: Final = 1.0
 
 _EVICTION_SHARE: Final = 1 / 3
 
-# The launcher of a local cluster waits equally long for a node.
 _READY_SECONDS: Final = 300
+"""The virtual time in which the machines must become ready at each step of `Sim.rolling_deploy`.
+
+Limit (simulation, seconds): The run fails.
+
+The launcher of a local cluster waits equally long for a node.
+"""
+
 _PROBE_INTERVAL_MS: Final = 200
 _PROBE_SECONDS: Final = 2.0
 

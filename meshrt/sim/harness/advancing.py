@@ -23,8 +23,13 @@ if TYPE_CHECKING:
     from meshrt.durable.entities.driver import Driver
     from meshrt.process.api import Process
 
-# The virtual seconds for which the clock waits at a stop. A failover takes up to 10 by default.
 _PATIENCE: Final = 15.0
+"""The virtual time for which `Entity.advance` waits for the machines' due work before each jump.
+
+Limit (simulation, seconds): The clocks jump although that work is unfinished.
+
+It must exceed the time of a failover with the default settings.
+"""
 
 # The virtual milliseconds between two checks during that wait.
 _INTERVAL: Final = 10

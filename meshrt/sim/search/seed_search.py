@@ -18,9 +18,17 @@ from meshrt.sim.search.workers import INCOMPLETE, Task, Workers
 _CHECK_INTERVAL: Final = 20
 
 _SHRINKING_RUNS: Final = 100
+"""The runs that the search spends on shrinking a failure.
 
-# The search stops if this many seeds are truncated before any has run to its end.
+Limit (simulation, runs): The report shows the simplest failing run so far, which may have needless
+faults.
+"""
+
 _MAX_TRUNCATED: Final = 3
+"""The seeds that may be truncated before any seed has finished.
+
+Limit (simulation, seeds): The search stops at this number, and the test fails.
+"""
 
 # Each reserved copy of the modules makes every fork slower.
 _MAX_RESERVED: Final = 32

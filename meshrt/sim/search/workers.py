@@ -43,8 +43,12 @@ _GRACE: Final = 5
 # The CPU seconds beyond the limit in which the event loop can still list the processes.
 _LAST_EVENT: Final = 0.3
 
-# The minimum number of seconds without progress after which a run counts as blocked.
 _MIN_BLOCKED: Final = 5
+"""The real time for which a Python call may block, such as on a lock. It is the time of
+`--sim-limit` if that is longer, as it is by default.
+
+Limit (simulation, seconds): The run fails with `not simulated`.
+"""
 
 # The seconds between two checks of the watchdog.
 _INTERVAL: Final = 0.25

@@ -17,8 +17,13 @@ _LABEL: Final = r"[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?"
 _RESERVED: Final = (TEST, "localhost", addresses.LOOPBACK, addresses.ANY_ADDRESS)
 _DEFAULT_PORTS: Final = (80, 443)
 
-# The virtual seconds for which `start` waits for a server, and the milliseconds between its checks.
 _START_SECONDS: Final = 1.0
+"""The virtual time for which `Sim.external` waits until the machine's server listens.
+
+Limit (simulation, seconds): The call returns, although the machine may still refuse connections.
+"""
+
+# The virtual milliseconds between two checks during that wait.
 _INTERVAL: Final = 5
 
 

@@ -25,7 +25,10 @@ from meshrt.sim.results import TEST
 from meshrt.system import settings
 
 BUFFER_SIZE: Final = 256 * 1024
-"""The number of bytes that one direction of a connection holds, in flight or unread."""
+"""The data that one direction of a simulated connection holds, in flight or unread.
+
+Limit (simulation, bytes): The sender waits, as it does for a full TCP buffer.
+"""
 
 _SYN_RETRY: Final = 1.0
 _FIRST_EPHEMERAL_PORT: Final = 32768
