@@ -90,7 +90,7 @@ def test_comparison_table_expressions_have_the_documented_results(
 
 
 def test_akka_table_quotes_the_example() -> None:
-    document = ROOT / "docs/guide/from-ray-and-akka.md"
+    document = ROOT / "docs/guide/from-other-languages.md"
     before, _, rest = document.read_text().partition("| Akka | In the example |\n")
     program = before.rpartition("```mesh\n")[2].partition("```")[0]
     table = rest.partition("\n\n")[0]

@@ -307,7 +307,7 @@ EXECUTED = {
     "python": {
         "README.md",
         "docs/guide/from-python.md",
-        "docs/guide/from-ray-and-akka.md",
+        "docs/guide/from-other-languages.md",
         "docs/internals/generated-code.md",
         "docs/internals/optimizer.md",
         "docs/topics/clients.md",
@@ -320,8 +320,8 @@ EXECUTED = {
         "docs/CHANGELOG.md",
     },
     "elixir": {"docs/guide/from-elixir.md"},
-    "go": {"docs/guide/from-go.md"},
-    "gleam": {"docs/guide/from-gleam.md"},
+    "go": {"docs/guide/from-other-languages.md"},
+    "gleam": {"docs/guide/from-other-languages.md"},
     "yaml": {
         "docs/reference/metrics.md",
         "docs/topics/kubernetes.md",

@@ -160,8 +160,8 @@ def test_navigation_shows_the_parts_of_the_guide(site: Path) -> None:
     guide = text.partition("<summary>Guide</summary>")[2].partition("</details>")[0]
     assert re.findall(r'<h3>([^<]+)</h3><ul><li><a href="(\w+)', guide)[:3] == [
         ("Getting started", "installation"),
-        ("Live pages, workflows and deployment", "watches"),
-        ("The language and its tools", "values"),
+        ("The language", "values"),
+        ("Coming from other languages", "from"),
     ]
 
 
