@@ -44,13 +44,23 @@ if _IS_TRACING:
 Later = Generator[Any, Any, Any]
 
 MAX_PAYLOAD: Final = 1_000_000
-"""The size limit of a payload in bytes. It leaves room in the state for the other fields."""
+"""The size of the payload or the hash of keyed work, in UTF-8.
+
+Limit (compatibility, bytes): The submission returns `Err`, as it does for a key that is too long
+for an entity.
+
+The limit leaves room in the state for the other fields.
+"""
 
 _NO_NODE: Final = Err("the node is not started")
 _STALE: Final = Err("stale attempt")
 
-# The seconds that a request of the program may take.
 _TIMEOUT: Final = CALL_TIMEOUT / 1000
+"""The wait of a function of `Continuity`.
+
+Limit (compatibility, seconds): It returns `Err("timeout")`. A submission may still have been
+accepted, so repeat it with the same key.
+"""
 
 # The number of keys that one query of the store returns.
 _PAGE: Final = 10_000

@@ -41,7 +41,10 @@ lazy from meshrt.durable.entities.interface.runtime import Driver
 lazy from meshrt.process.core.process import Process
 
 RETENTION: Final = 86_400_000
-"""The time for which a finished record is kept, or a key is held, in milliseconds."""
+"""The retention time of clustered work, for which a finished or claimed key stays taken.
+
+Limit (compatibility, milliseconds): The key is free again, so a further submission is accepted.
+"""
 
 CHECK_INTERVAL: Final = 2500
 """The longest time between two checks of a held key, in milliseconds."""

@@ -8,6 +8,10 @@ from typing import Any, Final
 from meshrt.process.core.run_state import per_run
 
 CAPACITY: Final = 256
+"""The recent events of a node that `meshc cluster diagnostics` shows.
+
+Limit (compatibility, events): The node forgets the oldest event.
+"""
 
 _events: Final[deque[dict[str, Any]]] = per_run(deque(maxlen=CAPACITY))
 

@@ -37,8 +37,11 @@ _FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
 # The delay in milliseconds before a name registration is retried.
 _PAUSE: Final = 100
 
-# The seconds for which a route waits for the response of a node.
 _RESPONSE_TIMEOUT: Final = 5.0
+"""The wait of a route of `HTTP.clustered` for its handler, while other nodes have the route.
+
+Limit (compatibility, seconds): The client receives status 503 with the error `timeout`.
+"""
 
 _numbers: Final = numbers(1)
 

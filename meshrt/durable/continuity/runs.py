@@ -52,7 +52,11 @@ if _IS_TRACING:
     from meshrt.process.observe.tracing.spans import CONSUMER, Span, parse_context, run_in
 
 START_DELAY: Final = 5000
-"""The milliseconds after which a node runs work even if its `main` shows no sign of being ready."""
+"""The time for which a new node delays clustered work until its program is ready.
+
+Limit (compatibility, milliseconds): The node runs work, even if `main` has not returned and no
+server listens.
+"""
 
 # The process of each key whose work is not quiescent yet. A thread can outlive a run and a driver.
 _running: Final[dict[str, Process]] = per_run({})

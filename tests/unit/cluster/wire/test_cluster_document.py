@@ -18,7 +18,7 @@ from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire import framing, handshake, messages, names, outbox
 from meshrt.cluster.wire.ca_certificates import Authority, _verify
 from meshrt.cluster.wire.messages import CallStatus, NameStatus
-from meshrt.durable.continuity import api, entity, routes, runs
+from meshrt.durable.continuity import entity
 from meshrt.system.settings import CLUSTER_PORT
 from tests.support.admin_replies import node_status, session_status
 from tests.support.environment import only_variables
@@ -131,15 +131,9 @@ def test_documented_defaults_match_the_code() -> None:
         assert mentions(HOW_TO, phrase), phrase
 
 
-def test_documented_defaults_of_clustered_work_match_the_code() -> None:
-    for phrase in (
-        f"The key is free again {entity.RETENTION // 3_600_000} hours",
-        f"a payload at most {api.MAX_PAYLOAD:,}",
-        f"one write to the store every {entity.CHECK_INTERVAL / 1000:g} seconds",
-        f"or {runs.START_DELAY // 1000} seconds have passed since it started",
-        f"No response arrived within {routes._RESPONSE_TIMEOUT:g} seconds",
-    ):
-        assert mentions(COMPATIBILITY, phrase), phrase
+def test_documented_cost_of_a_claim_matches_the_code() -> None:
+    phrase = f"one write to the store every {entity.CHECK_INTERVAL / 1000:g} seconds"
+    assert mentions(COMPATIBILITY, phrase)
 
 
 def test_declared_nesting_limit_is_that_of_msgpack() -> None:
