@@ -2,6 +2,12 @@
 
 A check that iterated over these modules would depend on the existence of each one, and on all of
 their impls. It makes the queries of `Interfaces` instead, and depends only on the answers.
+
+The queries return an index of the visible traits and impls, or the modules that have a view, a
+workflow or a clustered route. Each lookup in the index is a fact, such as the impls of `Display`
+for `Point`, and so is the absence of an impl. A few checks read all visible impls of one trait:
+generic arithmetic, conversions, and some method calls on a receiver of unknown type. Lowering looks
+impls up in `Effects.implemented`.
 """
 
 from collections.abc import Iterable, Mapping

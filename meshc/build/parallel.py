@@ -6,6 +6,10 @@ round, a fork sends the requests and the results of its share, and waits for the
 
 Parallelism never affects the outcome. The solver gets the requests in the order of a serial build.
 After any failure, such as an error in the program or a killed fork, the work is repeated serially.
+
+Parsing and lowering run in parallel, and each OS process gets an equal share of the source code.
+Type checking is serial, because a module's check can read any module before it. The build does not
+fork if its OS process has other threads.
 """
 
 import os

@@ -1,4 +1,14 @@
-"""The result of compilation: code objects, and the metadata needed to run them."""
+"""The result of compilation: code objects, and the metadata needed to run them.
+
+A `Program` has the code objects by Python module name, whether the program uses processes, and the
+rendered warnings. The code of the package `mesh` sets two globals:
+
+* `__mesh_package__` is the `name` in the manifest, if there is one. A file that is run by its path
+  has the name of the project that contains it, and the REPL has none.
+* `__mesh_build__` has the fields of a `meshc.effects.NodeBuild`, in a program with processes and
+  several modules. The node sends them when a session of the remote REPL opens. The session compiles
+  only its inputs, but needs the calling conventions of the node's modules.
+"""
 
 lazy from types import CodeType
 

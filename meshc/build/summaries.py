@@ -7,6 +7,9 @@ they cannot depend on anything that the cache does not hold.
 The format is `pickle`, restricted to the compiler's own classes. An object that belongs to another
 module is stored as its address, and a built-in object as its position or name. The loaded summary
 therefore shares these objects, as the original did.
+
+An *address* is a fact, and a position among the objects that are reachable from that fact. Spans
+are objects too, so a label in another file moves with the code that it points at.
 """
 
 import pickle

@@ -1,4 +1,8 @@
-"""Control of the garbage collector for commands that load and run the compiler."""
+"""Control of the garbage collector for commands that load and run the compiler.
+
+After an edit, the compiler's own start-up is most of the time of a small build. The collector
+therefore does not run during the imports, and ignores the imported modules afterwards.
+"""
 
 import atexit
 import gc

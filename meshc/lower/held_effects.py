@@ -2,6 +2,9 @@
 
 Only a program with a sharded service gets this code. `meshrt.process.core.held_effects` has the
 rules. The client functions of services and `spawn` apply them at run time.
+
+A `send` outside of an actor's body tests whether the running process is a key, or any process holds
+effects. If so, it calls `send_held`.
 """
 
 import ast

@@ -3,6 +3,23 @@
 Modules in an import cycle see only each other's sharded services. A request goes to a key, so the
 caller needs only the signatures of the handlers. If their annotations are complete and use types
 from outside the cycle, no module of the cycle has to be checked before another one.
+
+For example, `Players` calls `Room.join`, and `Rooms` casts `Player.notify`:
+
+1. This module finds the strongly connected components among the modules that have a sharded
+   service. The dependency order treats each as one module, so the imports of all members come
+   first. Any cycle that remains is an error (E0054).
+2. `resolve` stores the other members in `ModuleScope.cycle`, reduced to their imports, their type
+   aliases and the signatures of their sharded services.
+3. `meshc.types.bodies.cycle_signatures` declares these services, but checks no body. The resulting
+   interfaces replace those of the members, even of one that is checked already.
+4. Each member checks that its own annotations are complete and use no type of the cycle. Its
+   inferred signatures then equal those that the others have derived.
+
+No search for reachable code enters the handler of a sharded service, so none needs the body of
+another member. The rules for entities do read the handlers of the callee (E0060, E0061, W0019),
+which is why a cycle hides entities. Effect analysis and lowering run after all checks, and use the
+real modules.
 """
 
 from collections.abc import Collection, Iterable

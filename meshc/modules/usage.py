@@ -2,6 +2,9 @@
 
 A project can contain files that the program never imports. They are checked, but they must not
 change the meaning of the other modules.
+
+For example, only the impls of the program's modules count for the result type of generic
+arithmetic.
 """
 
 from collections.abc import Mapping, Sequence

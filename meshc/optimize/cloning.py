@@ -12,6 +12,19 @@ whichever modules its callers are (K. Cooper, M. Hall and K. Kennedy, "Procedure
 The code that `main`, an actor or another root can reach calls the clones. The originals remain for
 unknown code, and call each other. A private function that both kinds of code call is cloned too.
 Until the later passes run, a clone is equal to its original, so any choice of callee is correct.
+
+The *roots* are `main`, the actors, the handlers, the methods and the top-level `let`s. These
+functions get no clone:
+
+* A function whose type mentions no collection, Option, Result, type of the program or type
+  parameter.
+* A function that the program uses as a value, which can have any caller.
+* A function that no root can reach. In a library or a node, a public function without callers
+  counts as a root, unless it calls a function that the real roots also pass data to.
+
+All callers of a clone share one solution. If one of them keeps its argument, the clone updates that
+argument in place for none of them. The code object of a clone has the name and the lines of the
+original.
 """
 
 import ast

@@ -8,6 +8,18 @@ ThinLTO has the same structure (T. Johnson, M. Amini and X. D. Li, CGO 2017).
 Requests and replies are values that `marshal` supports, so the coroutines can run in any order and
 in other OS processes. A coroutine is deterministic: the same replies lead to the same requests and
 the same code. A build can therefore replay a module from a `Transcript`.
+
+There are four rounds:
+
+    Pass          Request                                Reply
+    cloning       the call graph                         the clones to define, export and import
+    ownership     the control-flow graphs around clones  the sites that have one owner
+    unboxing      the shapes that clones can reach       the flags of these shapes
+    bare-results  the uses of Option and Result          the functions that omit the wrapper
+
+Each module of a REPL session is optimized on its own. So is a test file, so that all test files
+share the code of the other modules. A module that controls a simulation calls no clone of another
+module. Range analysis and inlining work on the typed tree of one module, and do not use clones.
 """
 
 import marshal

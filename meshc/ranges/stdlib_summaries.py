@@ -2,6 +2,9 @@
 
 A summary specifies which arguments the Ints in the result come from, and which values a callback
 receives. A function without a summary may return anything.
+
+For a function in `PARAMETRIC`, the signature determines which arguments the result comes from.
+`tests/unit/lower/test_range_summaries.py` calls each summarized function with the largest Int.
 """
 
 from collections.abc import Callable

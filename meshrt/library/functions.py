@@ -19,6 +19,11 @@ fills them in from the bounds: `encode` for `T: ToJson`, `decode` for `T: FromJs
 type for `T: Concrete`.
 
 See `mesh` for the options.
+
+Every docstring ends with an `Example:`, a few lines of Mesh that show normal use. Further lines are
+aligned with the first. A comment `# => VALUE` or `# prints as TEXT` shows the result of a
+statement. The tests run each example, and `tests/unit/std/library_examples.py` defines the
+variables that examples may assume, such as `pool` and `request`.
 """
 
 lazy from collections.abc import Callable, Sequence

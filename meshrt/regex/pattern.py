@@ -1,4 +1,10 @@
-"""The `Regex` type: matching, replacing and splitting, and the choice of engine."""
+"""The `Regex` type: matching, replacing and splitting, and the choice of engine.
+
+A search that may be slow runs in a thread, so that it does not block the node. The Pike VM replaces
+RE2 for a pattern that RE2 compiles too slowly, and for word boundaries on input that is not ASCII,
+which RE2 does not support. The compiler checks regex literals, and turns them into module-level
+constants.
+"""
 
 lazy import re
 lazy from collections.abc import Callable, Iterator

@@ -1,6 +1,29 @@
-"""The run-time representation of Mesh values. See the overview in `docs/internals`.
+"""The run-time representation of Mesh values.
 
 Python code imports `Ok`, `Err`, `Some`, `NONE` and `List` from here.
+
+    Mesh                        Python
+    Int, Float, Bool            int, float, bool
+    String, Bytes               str, bytes
+    (), nil                     None
+    a tuple                     tuple
+    Atom                        `Atom`, which is interned and has the attribute `name`
+    a struct                    a subclass of `Struct`, with one slot for each field, in order
+    a variant                   a subclass of `Variant`, with the slots `_0`, `_1` and so on
+    Option, Result, Ordering    `Some`, `NONE`, `Ok`, `Err`, `LESS`, `EQUAL` and `GREATER`
+    List, Map, Set, Queue       the persistent classes of `meshrt.values.collections`
+    Range, Iter                 classes of the same package
+    DateTime                    an int of milliseconds since 1970, or a `PreciseInstant`, which is
+                                a `Fraction`, if the value has microseconds
+    Decimal                     `meshrt.values.decimal.Decimal`, which wraps Python's class
+    U64, U128, I128             classes with an int in the attribute `number`
+    Json                        a str that contains valid JSON
+    NULL or a blob in a row     subclasses of str (`meshrt.values.sql_strings`)
+    Pid                         a local `Process`, a `RemotePid` or `NULL_PID`
+    a function                  a callable, wrapped in `Suspending` if it may suspend
+
+Equality and hashing are structural, and `display(value)` returns the string that interpolation
+uses. Any other class has Python's own equality and hashing, and can define `mesh_display()`.
 """
 
 from meshrt.values.adt import TYPES, Struct, Variant, implement, update

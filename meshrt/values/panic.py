@@ -1,4 +1,8 @@
-"""The exceptions for panics and startup failures."""
+"""The exceptions for panics and startup failures.
+
+Generated code raises `Panic(message)`. A `ZeroDivisionError` or `RecursionError` from that code is
+reported as `division by zero` or `stack overflow`.
+"""
 
 
 class Panic(Exception):

@@ -3,6 +3,10 @@
 It uses Mesh source syntax where there is one. Unlike `inspect`, whose output the language defines,
 it escapes all control characters, keeps the colon of an atom, and shows the content of bytes.
 The traversal uses an explicit stack, so it handles any depth.
+
+Crash reports add a limit and redaction (`meshrt.process.observe.value_preview`), and snapshots
+ignore the program's impls (`meshrt.testing.exact_printer`). An opaque class defines
+`mesh_contents()` if its display omits something.
 """
 
 from itertools import chain, cycle

@@ -4,6 +4,9 @@ Constructors and in-place updates store through an alias, so that
 `meshrt.python.conversion.immutability` can make the field's own name read-only. An alias is the
 same slot descriptor under a second name, and costs nothing. A `__setattr__` method would make every
 store several times slower.
+
+The alias of `red` is `mesh_red_slot`. Importing `meshrt.python` makes the own names read-only, so
+runtime code must not assign to a field outside of `__init__`.
 """
 
 lazy from collections.abc import Callable

@@ -4,6 +4,11 @@ Such a value is an instance of a subclass of its struct's class, so other values
 them. The subclass reports the declared class as its `__class__`, and inherits everything else. Only
 `type(value)` and `mesh_constructor` differ, so equality, hashing, printing and patterns ignore the
 fields. An update calls `value.mesh_constructor` instead of the class, which passes them on.
+
+Runtime code must therefore dispatch on `value.__class__`, never on `type(value)`, and must copy a
+struct with `value.mesh_constructor(*parts)`. The constructor holds the unknown fields as msgpack
+bytes. The decoder needs three passes for a term with such fields, and one for most others. Its
+first pass also gives up at a new atom, because the atom may be inside such a field.
 """
 
 lazy from typing import Any, Final

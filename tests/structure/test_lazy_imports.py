@@ -1,4 +1,15 @@
-"""Deferred imports use the keyword `lazy`, and nothing resolves them by accident."""
+"""Deferred imports use the keyword `lazy`, and nothing resolves them by accident.
+
+A module writes `lazy import` for anything that it needs only in annotations or in rare cases.
+
+* Creating a dataclass, a named tuple or a protocol evaluates the annotations of its fields. Quote a
+  lazily imported name there. A dataclass also looks up the first name in quotes, so import that one
+  under `if TYPE_CHECKING`.
+* A lazy import binds its name once, at the first use. A test that replaces such a name must do so
+  in the importing module.
+* An import stays in a function if the function handles its failure, or if the simulator needs it
+  there. This file lists those exceptions.
+"""
 
 import ast
 import re

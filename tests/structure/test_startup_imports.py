@@ -1,4 +1,9 @@
-"""Limits on the modules that are imported at start-up, which dominate the start-up time."""
+"""Limits on the modules that are imported at start-up, which dominate the start-up time.
+
+With a warm cache, `meshc run` loads `meshc.cli`, `meshc.discovery`, `meshc.build.cache` and the
+runtime modules that the program uses. For a simple program without processes, it does not load
+Trio, `ast`, `re`, `dataclasses`, `typing`, `argparse` or `pathlib`.
+"""
 
 import os
 import subprocess

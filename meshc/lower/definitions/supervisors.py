@@ -3,6 +3,9 @@
 @supervising
 def Fleet(me, depot):
     yield from supervise(me, "Fleet", "rest_for_one", 4, 30, [Child("radio", …), …])
+
+`start_supervisor(me, Fleet, link)` spawns it, and waits until its children have started.
+`@supervising` lets the process accept calls before its first step.
 """
 
 import ast

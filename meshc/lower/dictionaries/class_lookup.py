@@ -3,6 +3,12 @@
 These are Python programs and the standard library. Impls of the traits that the library calls
 (formatting, equality, ordering, hashing, arithmetic) are registered with the runtime. Each
 interface has a `ClassDictionary` in its module, to which every impl adds itself.
+
+A registration looks like `implement("Main.Rgb", "Display", {"to_string": f})`. An impl is
+registered if it is the only one of its trait for a type of the program, and the type checker checks
+every use against it. Other impls apply only directly and through dictionaries. That includes an
+impl for a Python type, because the runtime uses the same classes itself. The type checker rejects
+every use in which the runtime would have to select such an impl, as for the keys of a map.
 """
 
 import ast

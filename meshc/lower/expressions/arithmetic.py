@@ -4,6 +4,9 @@
 once at the end, so only the root of a sum of products is checked. `wide` returns the unwrapped
 value of an expression with its interval. All other consumers receive the wrapped value. A check
 tests only the limits that the interval can exceed, and calls `wrap` on overflow.
+
+Where Python's operators differ from Mesh's, Ints use `divide` and `remainder`, and Floats use
+`a / (b or ZeroDivisor(b))` and `float_remainder`.
 """
 
 import ast

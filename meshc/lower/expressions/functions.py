@@ -3,6 +3,11 @@
 Self tail calls become loops that reassign the parameters (`meshc.lower.loops.tail_calls`). Such
 functions and Python loops rebind their locals, but a Mesh closure captures by value. Closures in
 these contexts therefore receive their captured variables as keyword-only defaults.
+
+An actor with a `terminate` block is decorated with `@terminating`, and starts with
+`me.begin(terminate)`. `terminate` takes no arguments, and returns a generator if it may suspend.
+`begin` raises any exit signal that arrived before the actor started, so the block runs in that case
+too.
 """
 
 import ast

@@ -1,4 +1,10 @@
-"""Lowering of literals, collections, names, field accesses and struct values."""
+"""Lowering of literals, collections, names, field accesses and struct values.
+
+`%{color | red: 1}` calls the struct's constructor if it can, and `update(color, red=1)` otherwise.
+In a program that uses processes, a struct can have unknown fields. There the update is
+`color.mesh_constructor(1, color.green, color.blue)`, which keeps them. A literal that continues a
+state (`meshc.types.durable.continued_states`) calls the `mesh_constructor` of the old state.
+"""
 
 import ast
 

@@ -3,6 +3,12 @@
 An operator chain may have thousands of operands, so it is folded from the left with a loop instead
 of recursion. Python's parser and compiler recurse on such chains, so long chains are split with
 temporaries.
+
+Equality and ordering use Python's operators for scalars, and otherwise `equal(a, b)` and
+`less(a, b)`, which work on values of any type and depth. The pass `typed-operations` also uses
+Python's operators for the composite types whose contents compare natively
+(`meshc.lower.pyast.native_types`). An operator that resolves to an impl of the program calls its
+method directly. Operands of a generic type use `meshrt.values.generic_operators`.
 """
 
 import ast

@@ -1,4 +1,70 @@
-"""Lowering of `receive` to inline mailbox operations. See docs/internals/generated-code.md."""
+"""Lowering of `receive` to inline mailbox operations.
+
+If the first arm is irrefutable and has no guard, and there is no `after` arm, the code is:
+
+    if me.mailbox:
+        if me.budget:
+            me.budget -= 1
+        else:
+            yield me.yield_turn()
+        msg = me.mailbox.popleft()
+    else:
+        me.waiting = True
+        msg = None  # only in a loop
+        msg = yield
+
+Every other `receive` is *selective*. This one has a timeout:
+
+    passed = None
+    while True:
+        if me.mailbox:
+            msg = me.mailbox.popleft()
+            queued = True
+        else:
+            me.waiting = True
+            me.start_timer(ms)  # only with `after`; ms is evaluated once, on entry
+            msg = yield
+            queued = False
+            if msg is TIMEOUT:
+                arm = 0
+                break
+        if <pattern and guard of arm 1>:
+            arm = 1
+            break
+        if passed is None:
+            passed = me.skip(msg)
+        else:
+            passed.append(msg)
+    me.stop_timer()  # only with `after`
+    if passed is not None:
+        me.restore_skipped(passed)  # in front of newer messages
+    if queued:
+        if me.budget:
+            me.budget -= 1
+        else:
+            yield me.yield_turn()
+
+The contract with `meshrt.process.core.process` is:
+
+* `waiting` means that the next message becomes the value of the next `yield`. Only the calls shown
+  here may appear between that assignment and the `yield`.
+* `start_timer` may be called at each wait of one `receive`, and only the first call counts.
+* An exit signal is thrown into the generator at its `yield` as `ExitSignal`, a `BaseException`.
+  Generated code never catches it.
+* If the guards apply only operators on scalars to literals and to the variables of their patterns,
+  `skip` and `restore_skipped` also get a *site*, a module-level object that identifies the
+  `receive` (`meshrt.process.core.indexed_mailbox`).
+
+A system message has the class `SystemMessage` while it is in a mailbox. If the program uses
+monitors or traps exits, a `receive` that binds the message or has a tuple pattern tests for this
+class. The irrefutable form then calls `me.receive_past`, or becomes selective if it has further
+arms. The selective form matches the message's `content` (`meshc.lower.matching.system_messages`).
+In other programs, only a `receive` with a pattern for a system message has the test.
+
+The message of a typed monitor is the content of a `SystemMessage` too, so that `Process.demonitor`
+can find it and a full mailbox accepts it. In a program with such monitors, every selective
+`receive` has the test.
+"""
 
 import ast
 

@@ -8,6 +8,9 @@ A function that prepends to the result of its own recursive call also becomes a 
                                                         return List.adopt(front)
 
 It therefore runs in constant stack space for lists of any length.
+
+The same applies to `[a, b] ++ f(rest)`. Infinite recursion of this form exhausts memory instead of
+the stack.
 """
 
 import ast

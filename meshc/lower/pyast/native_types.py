@@ -1,6 +1,11 @@
 """Native types: types that Python hashes and compares correctly without calling user code.
 
 Function names in this module call such types *plain*.
+
+`Int`, `String`, `Bool`, `Atom` and tuples of them are natively hashable. So is a struct or sum type
+that is not recursive, has no impl of `Eq` or `Hash`, and has only such fields. A field may also be
+`Bytes`, a `DateTime`, a `Decimal`, or an `Option` or `Result` of these types. Generated code uses
+such keys in the dict of a map directly.
 """
 
 from meshc.effects import Effects

@@ -13,6 +13,10 @@ value comes from a literal itself, the code checks for them and then works on a 
 
 Native keys are looked up directly in a table's dict, which saves a call. An old version of a table
 has no dict, so a table that may be an old version is read as `(memo.entries or memo).get(n, 0)`.
+
+An update keeps the unknown fields of its base, so it reuses only the object of that base. A program
+without processes cannot decode a value (`Effects.decodes_terms`), and has no check for such fields.
+`tests/properties/test_unknown_fields.py` compares random programs with a model.
 """
 
 import ast

@@ -9,4 +9,7 @@ runaway_strings    strings whose closing quote is missing
 foreign_syntax     `elif`, braces and other syntax of other languages
 keyword_as_name    keywords that are used as identifiers
 keyword_typos      misspelt keywords
+
+The parser always returns an AST, so that later stages can continue. Recovery drops as little source
+as possible around an error, and records the names in the dropped part in `Module.lost`.
 """

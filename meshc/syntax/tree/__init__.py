@@ -8,6 +8,10 @@ Fields called `name` hold identifiers as written. Sequences are tuples. A `Block
 statements, and evaluates to the value of the last one.
 
 Import the node classes from this package rather than from its submodules.
+
+`expressions` and `definitions` import each other, because the grammar is recursive: an `if`
+contains a block, and a block contains expressions and definitions. `expressions` imports `Block`
+and `Clause` only for annotations.
 """
 
 from meshc.source import Span

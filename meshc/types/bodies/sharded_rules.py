@@ -1,6 +1,10 @@
 """Rules for sharded services that are checked after type inference.
 
 The rules apply to the code that `meshc.types.declarations.reachable_code` can see.
+
+The search for links, starts and subscriptions begins at `init`, `resume`, the handlers and
+`receive`. It does not enter the `init` of another service, whose subscriptions belong to that
+service's process.
 """
 
 from collections.abc import Iterable

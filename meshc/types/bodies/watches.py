@@ -7,6 +7,10 @@ A watch is checked like a handler whose result is only a value. For
 the client function has the type `(Key, Int) -> Watch<Page>`. The body often does not determine the
 element type of `names`, for example if it only counts them. That type is therefore not generalized,
 and any `as:` in the module can determine it.
+
+A watch is a `tree.Handler` of the kind `watch`, and its `ClientRef` has `is_watch`. The client
+function only creates a value, so the analyses of requests skip such references. `Service.requests`
+and `Service.watches` separate the two kinds of member for later passes.
 """
 
 from collections.abc import Iterator

@@ -10,6 +10,12 @@ Conversions extend to the components of a type according to their variance. A fu
 (R. Findler and M. Felleisen, "Contracts for Higher-Order Functions", ICFP 2002).
 
 Every function here tries unification first, so a program without conversions pays nothing.
+
+A rule that merges values, such as the branches of an `if`, calls `join` instead.
+
+`Lowerer.value` applies the plans. Code that lowers an expression in another way, for example by
+inlining a callback, must consult `TypedModule.coercions` itself. A constraint has no expression, so
+it allows only the conversions that need no code, and reports E0066 for the others.
 """
 
 from collections.abc import Iterator, Sequence

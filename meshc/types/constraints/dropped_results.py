@@ -4,6 +4,8 @@ A parameter of type `Fun(…) -> ()` accepts a function with any result. The cal
 compare what it takes for `()`, so lowering wraps the argument (`meshrt.values.dropped_results`).
 The entry in `TypedModule.coercions` is `("drop", arity, plan)`, where `plan` is any other
 conversion of the argument.
+
+If the callback's result type is still unknown, the decision waits for it, and defaults to `()`.
 """
 
 from meshc.syntax import tree

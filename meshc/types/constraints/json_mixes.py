@@ -2,6 +2,13 @@
 
 Encoding embeds a Json and quotes a String, and neither is right for a value that may be both. Text
 becomes Json only where the type `Json` is written, or where it is valid by construction.
+
+A written `Json` is `DECLARED_JSON`. `infer` drops that mark from the type of an expression, so it
+does not spread to the places that a value moves to. The join of a Json and a later String is a
+`mixed_text`: a String that records both origins and does not implement `ToJson` (E0068). An
+inferred result type, or a type argument that the call only reads, is widened in the same way
+(`meshc.types.resolution.json_arguments`). An unannotated parameter in such a join gets the bound
+`JsonOrText`, which leaves the choice to each call.
 """
 
 from collections.abc import Callable, Sequence

@@ -4,6 +4,10 @@ A complete signature holds for every use, also for one within the definition's o
 A body may add bounds to its signature, however. Each such use therefore instantiates the type as it
 is, and `complete_uses` copies the bounds that have appeared since, up to a fixed point (as in
 A. Mycroft, "Polymorphic type schemes and recursive definitions", 1984).
+
+A signature is *complete* if all its variables are declared type parameters, or those of its impl.
+The uses of such a function do not tie it to their group, so the remaining dependencies divide the
+group into smaller ones. The whole group is generalized after the fixed point.
 """
 
 from collections.abc import Hashable, Iterable

@@ -5,6 +5,9 @@ functions that call the previous layer twice. Most duplicates merge when they ar
 calls cannot, because `xs.map(f)` and `xs.map(g)` may have different types. They are merged here,
 before generalization, when their types are as well known as they will be (M. P. Jones,
 "Simplifying and improving qualified types", FPCA 1995).
+
+Once a scheme has more than `MAX_COPIES` copies of one bound, the intermediate types of a chain such
+as `step(step(x))` are unified too, so schemes cannot grow exponentially.
 """
 
 from collections.abc import Collection, Container, Hashable, Iterable, Sequence

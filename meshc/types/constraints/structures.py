@@ -1,4 +1,10 @@
-"""Structures: the types whose built-in or derived impls apply the dictionaries of their parts."""
+"""Structures: the types whose built-in or derived impls apply the dictionaries of their parts.
+
+The dictionary of a collection, a tuple or a derived type holds one dictionary for each part. The
+parts of a type such as `Nest<T>` with a field `Nest<List<T>>` are found by class instead. One
+generic structure cannot serve all its levels, because each can select other impls and associated
+types, or add a bound.
+"""
 
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import StructInfo, SumInfo, field_types

@@ -8,6 +8,14 @@ monomorphic. Mesh values are immutable, so it is enough to restrict the variable
 state of a process. They carry the bound `Stateful`, as the imperative type variables of M. Tofte
 ("Type inference for polymorphic references", 1990) do. The bound is part of the scheme of each
 function that spawns such a process, so it also reaches a closure that hides the pid.
+
+The bound spreads by unification, and is never printed. It starts on:
+
+* the variables of an actor's message type that the actor can keep
+* the message type of a process that runs a receiving function
+* the type arguments of a generic service
+* the result of a `@python` function
+* the own type parameters of an interface's method
 """
 
 from meshc.source import Source

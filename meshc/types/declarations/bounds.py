@@ -1,4 +1,9 @@
-"""Conversion of `where` clauses to bounds on type variables."""
+"""Conversion of `where` clauses to bounds on type variables.
+
+The bounds are attached before any other annotation is converted, because `T.Item` denotes an
+associated type of one of them. Bounds of one trait merge if their arguments may be equal, unless a
+clause lists the trait several times (`TraitBound.is_distinct`).
+"""
 
 from collections.abc import Iterable
 from functools import partial

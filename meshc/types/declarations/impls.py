@@ -1,6 +1,15 @@
 """Declaration of impls, and validation against their traits.
 
 This pass reports E0007, E0026, E0040, E0041 and E0095 before any body is checked.
+
+A module sees the traits and impls of the modules that it imports, directly or indirectly. Impls
+must not overlap there, so all code that the entry module imports agrees on each impl.
+
+An impl of a built-in trait must be in the module that defines its type, or a type in the trait's
+argument (E0095), as in Rust's orphan rule. Every module that can name the type then sees the impl,
+so the check of a module never depends on the impls of a later one. The exceptions are the traits in
+`LibraryType.replaceable`. Such an impl is not registered with the runtime, so only dictionaries
+carry it.
 """
 
 import re

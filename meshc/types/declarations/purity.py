@@ -6,6 +6,9 @@ It assumes that operators and other methods of built-in traits on a type paramet
 
 It reads no body of another module. Each module exports `Overload.is_pure` instead, so an edit of a
 body affects the importers only if it changes that fact.
+
+The analysis runs after inference, which only records the discarded expressions in
+`TypedModule.discarded`. A group can therefore stay cached when the body of a callee changes.
 """
 
 from bisect import bisect_left

@@ -1,4 +1,8 @@
-"""The checks of requests that change an entity, from a handler (E0061, W0019) or a step (W0011)."""
+"""The checks of requests that change an entity, from a handler (E0061, W0019) or a step (W0011).
+
+The error E0061 needs evidence of a change (`declarations.handler_results`). The warning W0019
+assumes a change, unless `declarations.kept_state` traces each result back to the handler's state.
+"""
 
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,4 +1,8 @@
-"""Exhaustiveness (E0012) and redundancy (W0001) checks for `case` arms and function clauses."""
+"""Exhaustiveness (E0012) and redundancy (W0001) checks for `case` arms and function clauses.
+
+A missing case is an error for a `case`, and a warning for a function's clauses. A `receive` need
+not be exhaustive.
+"""
 
 from collections.abc import Sequence
 from contextlib import suppress

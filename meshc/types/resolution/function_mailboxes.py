@@ -11,6 +11,15 @@ runs in another process gets a new mailbox instead, so it does not constrain its
 
 Within a recursive group, a reference can precede the body that uses the mailbox. Such a mailbox is
 *open*, and `settle_references` links the references to it once the bodies are inferred.
+
+A body uses its mailbox through `receive`, `self()` or a typed monitor. A named function, a local
+function and a `let` of a closure each have their own `Mailbox`. Any other closure shares that of
+the surrounding code. References to open mailboxes are not unified at once, because that would tie
+all callers of a plain helper to one message type.
+
+The handlers of one HTTP connection run in the same process in turn, and have different message
+types. In a program with a server, `self()` and typed monitors therefore call `Process.expose`, and
+the connection replaces such a process after the response.
 """
 
 from collections.abc import Sequence

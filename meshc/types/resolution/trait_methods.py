@@ -2,6 +2,10 @@
 
 On a known type, a method resolves to a direct call of one impl's function. On a type parameter, the
 parameter gets a bound, and the method comes from a dictionary (`TraitRef`).
+
+The function of an impl method is named `Shape for Circle.area`, with more qualifiers if the module
+already has that name. A default method is named `Shape.describe`, and all types that inherit it
+share one function.
 """
 
 from collections.abc import Sequence

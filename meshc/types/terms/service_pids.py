@@ -1,10 +1,20 @@
 """Operations on the services that pid types record (`TCon.services`).
 
-The pid of one service is a subtype of a pid of several services. A pid that records no service,
-such as a written `Pid`, is unchecked, and stays unchecked when it is mixed with other pids.
+The pid of one service is a subtype of a pid of several services. Two pids that record different
+services do not unify, so collections and branches use `join`, which records both. A pid that
+records no service, such as a written `Pid`, is unchecked, and stays unchecked when it is mixed with
+other pids. Generated code and the signatures for other nodes ignore the record.
 
-The pid of a generic service also records its instance. If the service declares no type parameters,
-all pids that lose this record have one *shared instance*, which is inferred for the whole program.
+The pid of a generic service has a second type argument, its *instance*: the tuple of the declared
+type parameters, or else of the variables that remain in the state. Every client function mentions
+the pid, so ordinary generalization infers separate types for each `start`. The instance is
+invariant. `without_instance` removes it for signatures, schemas and Python.
+
+A service that declares no type parameters also has a *shared instance* of level 0, which later
+modules can bind. When a pid with an instance meets a pid without one, or `Context.widen` drops the
+instance, it is unified with the shared one. Calls through an untyped `Pid` are therefore still
+checked. The instance is unknown while the service's own group is inferred, so a service that uses
+its own pid has only the shared instance. A module with an open shared instance is not cached.
 """
 
 from collections.abc import Iterator

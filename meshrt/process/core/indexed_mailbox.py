@@ -16,6 +16,9 @@ The class supports only sending, receiving and iteration. Other code first calls
 restores the deque, even during a scan. The mailbox does so itself once a quarter of its positions
 are empty. Those removals pay for the scans that rebuild it, and ordinary receives regain the speed
 of a deque.
+
+Only a process without a role and with a plain deque gets an index. Code that edits the mailbox of
+such a process must get it from `Process.plain_mailbox`.
 """
 
 from collections import deque

@@ -5,6 +5,9 @@ imports, tracebacks and debuggers work as for any Python code. A finder on `sys.
 them from memory. A built program contains ordinary `.pyc` files, which it reads at start-up.
 
 Every program imports this module, so it imports only modules that are already loaded.
+
+`Env.args()` reads `sys.argv`, so code that starts a program must set it to the program's path and
+arguments.
 """
 
 import marshal

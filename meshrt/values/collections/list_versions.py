@@ -18,6 +18,10 @@ Another thread may run between any two bytecodes. Two rules make that safe witho
    same buffer all count as readers.
 2. **A link or overlay is correct both before and after the write**, because it has the items of the
    slots that change.
+
+The rows of a grid thus remain Python lists. Rows that share a buffer, as after
+`List.repeat(row, n)`, start with overlays, and get their own buffers once the writes have paid for
+a copy.
 """
 
 from sys import getrefcount

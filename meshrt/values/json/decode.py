@@ -7,6 +7,8 @@ for programs.
 
 Programs can observe the error messages, so they must stay stable. An error in a nested value is
 prefixed with its path: `$.items[2].price: expected Float`.
+
+An error at the root has no path: `expected Object` or `missing field: id`.
 """
 
 lazy from collections.abc import Callable

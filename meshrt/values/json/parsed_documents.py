@@ -7,6 +7,8 @@ by identity, because comparing them takes linear time.
 A string cannot have a weak reference. The cache therefore checks reference counts when it adds a
 document. Once it has had a large one, it also checks them at each garbage collection. This module
 is not preemptible as a whole, because a process must not be suspended inside the collector.
+
+Lookups of scalars directly after `Json.parse` use the tree of that call.
 """
 
 import gc

@@ -1,4 +1,10 @@
-"""Differential check: a program must behave the same with and without the optimizer."""
+"""Differential check: a program must behave the same with and without the optimizer.
+
+The output must be equal, as must the line and the message of any panic.
+`./scripts/check fuzz optimizer --inputs 50000` runs many random programs, and prints the seed and
+the source of each one that fails. `./scripts/check fuzz projects` runs those of `projects`, and
+`./scripts/check fuzz programs` generates programs whose expected output is known.
+"""
 
 import contextlib
 import gc

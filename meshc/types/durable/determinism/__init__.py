@@ -11,4 +11,8 @@ outline           describes the operations of a workflow, for the comparison of 
 column_digest     hashes the code that can affect one column of a view
 views             reports non-deterministic views (E0087), and computes the digests of views
 key_inits         finds the sharded services whose `init` is deterministic and has no effects
+
+The checks run only for a module without errors. They read other modules through `Modules`, so the
+build cache and the workspace repeat them after an edit there. `Interface.uses_workflows` keeps them
+away from modules without workflows.
 """

@@ -6,6 +6,14 @@ their stored names. Layout, comments, annotations and renames therefore have no 
 
 A declaration counts only as far as the code depends on it, so a state can get a field without a
 change of the digest. Formatting, encoding or comparing a value depends on its whole declaration.
+
+The default of a field counts if the code mentions the field, or a literal omits it. If generic code
+formats, encodes or compares a value, all declarations in reach count, with their source names. A
+library function is identified by its name.
+
+A digest that changes too rarely leaves wrong rows in a view, and one that changes too often only
+costs a fill. A change to this module or to the AST can change all digests, and every view is then
+filled once more. A test holds one digest, so that this does not happen by accident.
 """
 
 from collections import deque

@@ -4,6 +4,9 @@ That code is a program slice (M. Weiser, "Program Slicing", ICSE 1981). It lacks
 the fields of the row and of the state that nothing reads, and the `let`s that only those use. It
 keeps all code that decides whether a state has a row. Omitted code can still panic, but the turn
 then commits nothing.
+
+The slice also keeps any expression that can jump, as `?` does, or that uses a variable which may
+hold an iterator. A view needs a fill only if the digest of a remaining column changes.
 """
 
 import re

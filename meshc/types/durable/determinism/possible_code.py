@@ -9,6 +9,19 @@ miss any, and relies on two facts instead of tracing values:
 * For the same reason, each value has a type that occurs in that code. A call that is dispatched at
   run time may reach the impls of all those types. This is rapid type analysis (D. Bacon and
   P. Sweeney, "Fast Static Analysis of C++ Virtual Function Calls", OOPSLA 1996).
+
+Some constructs call code without naming it:
+
+* A dictionary argument calls its methods if the code found so far calls one of that name.
+* An operator, an interpolation, a `for` loop or a bound of a library function calls the registered
+  impls of the operands' types and of their components, because the runtime selects them by class.
+  On a type parameter, it calls the impls of every type that occurs in the code found so far.
+* A type that contains a map or a set calls `Eq` and `Hash` of the keys, because decoding a stored
+  value hashes them.
+
+A generic helper is thus judged by the arguments that the body passes, and not by its other callers.
+The search ignores the `Display` calls that format the message of a panic, because the run does not
+continue after them.
 """
 
 from collections import deque

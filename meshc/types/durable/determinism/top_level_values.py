@@ -3,6 +3,9 @@
 An initializer must be deterministic like the body itself, and two more rules apply. It runs at
 every start of the program and has no journal, so it must not use the operations that a body has
 recorded. All runs share its value, so that must not hold an iterator, which is mutable.
+
+A closure that may have captured an iterator counts as one. If an initializer calls no function
+value, the functions that it mentions are only stored, so a table of steps is allowed.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

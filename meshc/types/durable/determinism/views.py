@@ -2,6 +2,9 @@
 
 Any node can compute a row or a watch's value at any time, so their code has no journal and must
 have no effect.
+
+That code can call only the deterministic library functions and `Service.key`. The digest tells the
+store when its rows are stale, and also covers the types of the key and the state.
 """
 
 from collections.abc import Iterable, Iterator
