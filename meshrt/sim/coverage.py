@@ -1,4 +1,9 @@
-"""The coverage of a test: the faults that have struck, and the events and calls that it reached."""
+"""The coverage of a test: the faults that have struck, and the events and calls that it reached.
+
+A partition or a cut counts only once it has held a segment, a drop or a delay once it has hit an
+operation, and an outage once it has failed a request. Only all seeds together can judge these
+facts.
+"""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator

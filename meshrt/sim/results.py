@@ -111,7 +111,7 @@ class Event(NamedTuple):
         time: The virtual time in seconds.
         machine: The machine on which the event happened, or "" for a fault or a jump.
         kind: A word such as `fault`, `note`, `message`, `commit`, `lost` or `failure`.
-            docs/internals/simulation.md lists them.
+            `meshrt.sim.events` lists them.
         text: The description, such as `role = leader` for a note or `crash a` for a fault.
         source, target: The sender and the receiver of a message. A note has its key as `source`.
         subject: The key, entity or run that the event concerns, such as `Order(7)`, or "".

@@ -3,6 +3,13 @@
 In production, a long handler or a crowd of CPU-bound processes has this effect. The mailbox of the
 process fills, its timers fire, and its callers may time out. Only processes that run the program's
 code are stalled, because the runtime's own processes do little work in a turn.
+
+Unlike a pause, a stall lets the machine's timers and other processes overtake the process. Unlike a
+partition, it works between two processes of one machine. The run queue announces each turn as the
+event `before process`. Only stalls aim at these events, which would otherwise absorb the crashes.
+
+A handler that runs on its caller's stack has no turn of its own. A seed with the fast paths
+therefore starts again without them if the test itself waits for such an event or calls `Sim.stall`.
 """
 
 from functools import partial

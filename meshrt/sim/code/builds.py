@@ -2,6 +2,9 @@
 
 The test's own build has the test file in place of `main.mpl`. `Sim.build` names further builds.
 Their Mesh modules have the same Python names, and so may the Python files of their projects.
+
+A switch between two builds therefore also swaps those Python modules, and their entries in
+`sys.path`. Installed packages exist once.
 """
 
 import marshal

@@ -7,6 +7,10 @@ signatures must agree as they must for a remote call, and structs are converted 
 cluster. Any other difference fails the run.
 
 A test module is the test file, or a module that controls a simulation through `Sim`.
+
+Generated functions without a signature, such as a service's `start`, are matched by name and number
+of parameters. Linking relies on the optimizer: it never inlines across modules, and a test module
+calls no clone of another module.
 """
 
 import dis

@@ -6,6 +6,8 @@ does a call whose handler has got a reply address, because any process may answe
 
 A process shows what it waits for only once it has suspended, so the new edges are followed when all
 machines wait. That code runs in any isolate, and must not import or print anything.
+
+The graph follows a call through jobs. It has no edges for `Process.ask` or `Node.call`.
 """
 
 from collections.abc import Callable, Mapping

@@ -3,6 +3,19 @@
 The other seeds turn them off, so that each message is a point at which processes can interleave.
 The fast paths bypass `Process.send`. This module therefore watches their effects, without replacing
 their code, to keep the trace complete and to let time pass.
+
+* A `send` that the compiler has inlined: the mailbox's `append` records the message, and may
+  preempt the sender.
+* A handler on its caller's stack: the function of `wrap_inline` records the call and the reply, and
+  charges the time of a step.
+* A request that is handed to an idle service: the function of `wrap_handoff` records it.
+* A call or a message for an idle key: `Router.has_shortcuts` allows it, and the cases above apply.
+* A batch of messages from another node: the event `batch_queued` records them.
+* A short SQLite query: `sqlite` records it. It runs in the scheduler's thread only outside a
+  transaction, and not on a shared file. A write never does.
+* Several receives in one turn: the run queue leaves the budget alone, or cuts it short.
+
+Inline entity turns run in every seed.
 """
 
 import sys

@@ -1,4 +1,9 @@
-"""Trace events, boundaries and `Sim.repeat` for steps, and trace events for runs that move."""
+"""Trace events, boundaries and `Sim.repeat` for steps, and trace events for runs that move.
+
+A crash rarely repeats a late step of a workflow, because the earlier events attract a seed's few
+crashes. `Sim.repeat` disturbs nothing else, so a plan can have many. `keeps_result` rejects the
+step's result, and the attempt releases the run, as it does when it loses its lease.
+"""
 
 from typing import TYPE_CHECKING, Final
 

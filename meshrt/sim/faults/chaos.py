@@ -2,6 +2,9 @@
 
 The whole plan is drawn first and depends only on the seed and the machines, so disabling one fault
 does not change the plans of the others. `Options.anchors` also fixes the events where they strike.
+
+A stop spares a host of a sharded service while its other hosts are all down or have not joined yet,
+because its keys could not move.
 """
 
 import itertools

@@ -1,4 +1,8 @@
-"""`Sim.deploy`: the replacement of a machine's program, as an orchestrator performs it."""
+"""`Sim.deploy`: the replacement of a machine's program, as an orchestrator performs it.
+
+The program is replaced before SIGTERM is sent, so a restart by `chaos` in the meantime already
+starts the new build.
+"""
 
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final

@@ -2,6 +2,13 @@
 
 A mixed plan uses a random subset of the kinds, because faults that are always mixed mask each other
 (Groce et al., "Swarm Testing", 2012). A focused plan has a single kind, and aims at few events.
+
+Most faults are *aimed*: they have a window, in which they strike at each boundary with the
+probability `PlannedFault.hazard`. It falls with each repetition of an event, so that a poll cannot
+absorb the faults that a commit needs.
+
+A focused pause finds a leader that writes after its lease has expired. Focused delays find a reader
+that fills a cache after its invalidation.
 """
 
 from collections.abc import Iterable, Sequence

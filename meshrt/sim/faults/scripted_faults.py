@@ -1,4 +1,8 @@
-"""The faults that a test injects itself, and those of a suggested regression test."""
+"""The faults that a test injects itself, and those of a suggested regression test.
+
+`perform` runs the statements of a regression test with the functions that their Mesh source would
+call through `Sim`. These are not preemption points, so both runs have the same schedule.
+"""
 
 import sys
 from collections.abc import Generator, Sequence

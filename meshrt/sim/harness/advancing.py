@@ -3,6 +3,10 @@
 A node polls its store several times per virtual second, so it would take too long to simulate a
 day. Instead, the wall clocks of all machines and of the store jump from one stored timer to the
 next. The monotonic clocks do not jump, so no lease expires and no call times out.
+
+Before each jump, the test waits until the running machines are idle, and the store has no due
+message and no run that needs an executor. It reads all of that in one event, so it misses no work
+in transit.
 """
 
 from collections.abc import Generator, Iterator

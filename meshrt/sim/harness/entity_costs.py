@@ -1,6 +1,18 @@
 """Savings in the entity runtime, whose idle members would otherwise dominate the cost of a run.
 
-The intervals of heartbeats and all timeouts are those of production.
+No function of the simulator dominates a profile. Most of the time goes to the real runtime, and
+with entities or leases to the requests of idle members. These savings reduce that share, while the
+intervals of heartbeats and all timeouts remain those of production:
+
+* A type has fewer shards. A handover takes as many steps as in production.
+* A member skips a poll for messages if the store has none that is due within a heartbeat.
+* A heartbeat and a read of the members bypass the request queue of `world.sqlite`, except during an
+  outage. The read follows the heartbeat at once, so an idle machine wakes up once for both.
+* A task that waits while its loop has no other work suspends the incarnation directly
+  (`trio_loop.wait_in_place`), which saves several iterations of Trio's loop.
+
+Every read of the members still runs, because leases, handovers and workflows do their timed work
+after it.
 """
 
 from math import inf

@@ -1,4 +1,8 @@
-"""The fakes of `Test.stub`, which apply to all machines until the end of the run."""
+"""The fakes of `Test.stub`, which apply to all machines until the end of the run.
+
+They are kept in serialized form, outside of all isolates, and each call of a step unpacks its fake.
+Those that the test has set before `Sim.run` arrive with the request.
+"""
 
 import sys
 from collections.abc import Callable

@@ -1,6 +1,10 @@
 """Regression tests: the statements that replace `Sim.chaos`. All functions are pure.
 
 The runner suggests statements only after it has seen them fail in place of `Sim.chaos`.
+
+A script has one list of statements for each call of `Sim.chaos` in the source, even if that call
+runs several times. If a script fails only with a seed beyond the test's own, the report asks for
+more seeds.
 """
 
 from collections.abc import Sequence

@@ -7,6 +7,10 @@ thread is the watchdog.
 A run makes progress whenever all machines wait and the clock jumps. After the limit, the next jump
 truncates the run. The run fails only if it uses the limit's CPU time without any jump, so the
 verdict does not depend on what it happens to be doing at the limit.
+
+The cost of steps is not progress, because a livelock pays it too. The point of truncation depends
+on the computer, so `seed_search` accepts a truncated run whose trace is a prefix of the other run's
+trace.
 """
 
 import os

@@ -2,6 +2,8 @@
 
 The simulator itself still gets the real values. A module that is being imported gets values that
 do not depend on the seed.
+
+Reading a clock takes a little virtual time, so that a polling loop terminates.
 """
 
 import ctypes

@@ -2,6 +2,11 @@
 
 An audit hook (PEP 578) covers the runtime and Python code alike. Functions that raise no audit
 event, such as those of libpq, are replaced instead. `seccomp` covers other C code.
+
+The simulator imports the program's Python modules before it forks. If their top-level code does
+something that is not simulated, the import continues, and every run inherits the failure. A read of
+`/dev/urandom` also records a failure and continues. The seed therefore runs twice, and the report
+can show where the traces differ.
 """
 
 import _thread

@@ -2,6 +2,10 @@
 
 A message is recorded when its receiver has read all of it, or the head of a streamed response. It
 is recorded as lost when that can no longer happen.
+
+A request that a partition has held back can therefore arrive after its client has timed out, as it
+can in TCP. `HttpSocket` recognizes the start of each message in the outgoing bytes. There it
+reaches the boundaries `before request` and `before response`, and applies a pending `Sim.drop`.
 """
 
 import re

@@ -1,4 +1,8 @@
-"""HTTP, WebSocket and TCP servers on the in-memory network."""
+"""HTTP, WebSocket and TCP servers on the in-memory network.
+
+The listener and the reactor are the real ones. The reactor uses its backend with one task for each
+socket, and scans for timeouts only while it has a connection.
+"""
 
 import sys
 from types import SimpleNamespace

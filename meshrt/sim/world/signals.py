@@ -1,4 +1,9 @@
-"""Signals: SIGTERM reaches one machine, and `scheduling` takes the place of the timer signal."""
+"""Signals: SIGTERM reaches one machine, and `scheduling` takes the place of the timer signal.
+
+`Sim.stop` calls the runtime's own handler, so the whole shutdown is the real one. Only
+`ShutdownDeadline` and the watchdog for stalled output are off, because they guard against blocked
+threads, which a simulation rejects.
+"""
 
 import signal
 from collections.abc import Callable, Iterator
