@@ -3,6 +3,17 @@
 `tests.checked_build.lowering` describes each module in tables of constants, and passes every value
 to `Assertions.check`. A violation stops the OS process at once. It is not a panic, because a
 supervisor, a job or a test could handle a panic and hide it.
+
+* A struct or variant must belong to the type of that module and name. Its fields are checked with
+  the type arguments.
+* A `Json` must be valid JSON, and an `Int` must fit into 64 bits.
+* A type variable accepts any value, but a `List<T>` cannot mix Ints and Strings.
+* A function is only checked to be callable, and a pid to be a pid. Their arguments, results and
+  messages are checked where the program uses them.
+
+The cost of a check is bounded: it inspects only a few parts of a value, and a site that has run
+often inspects only a sample of its values. It still compares the class of every value, and the
+range of every value that is itself an Int.
 """
 
 import json

@@ -7,6 +7,16 @@ The checked build is the unoptimized code, with every value passed through a cal
 The second argument is the number of a *site*, a row in a table with the source position, the
 inferred type and the predicted range. The code does not rely on these predictions.
 `tests.checked_build.assertions` compares them with the values.
+
+Each name that a `let`, a pattern or a parameter binds is a site too. The arms of a match are tried
+one by one, where other builds use a decision tree that omits the last test. These places have no
+assertions:
+
+* A number, `Bool`, atom, `()` or closure literal, and a name that denotes a workflow or a step.
+* The result of a tail call of Mesh code, which must remain a tail call. The callee and the first
+  caller that is not in tail position check it.
+* An expression with an implicit conversion. The parameter or binding that receives it is checked.
+* The guards of a `receive`, which also see the messages that are meant for other arms.
 """
 
 import ast

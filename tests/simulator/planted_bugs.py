@@ -2,6 +2,14 @@
 
 Each bug is a file `NAME.test.mpl`. Changing `let fixed = false` to `true` turns it into its fixed
 twin. If its header has a line `# Symptom: TEXT`, only a failure with that text counts as the bug.
+
+`./scripts/check simulator` requires that the default search finds each bug within 30 seconds of CPU
+time on one core, and that each twin passes 100 seeds. With `--shrink`, each suggested regression
+test must fail on the bug and pass on the twin. A single search can be lucky, so repeat it with
+`--first-seed 1000`.
+
+To add a bug, create a file with the same switch and header as the others. Use plain `Sim.chaos(ms)`
+or `Sim.rolling_deploy`, and do not adapt the workload to the simulator.
 """
 
 import json

@@ -2,7 +2,25 @@
 
 Usage: ./scripts/check soak shop [--minutes N] [--seed S]
 
-A restart resets a node's memory, so the first node is spared until the final rolling upgrade.
+Customers fill carts, and pay through a provider that fails, loses responses, answers late and
+declines. The seed determines the carts and the faults, but not their exact timing. The test needs
+Linux.
+
+Two nodes are killed, paused, upgraded to a build with new default fields, and rolled back. A
+restart resets a node's memory, so the first node is spared until the final rolling upgrade. Twice,
+the primary database crashes, its replica is promoted, and a new replica is attached. Python workers
+are killed while they render invoices, and each invoice must equal the one that the test renders.
+
+A periodic audit checks that no acknowledged order is lost or doubled, that no report has run twice,
+and that no run is blocked. These checks follow at the end:
+
+* Each item is on its shelf or in exactly one order.
+* Each order has exactly one charge of the right amount, and every other charge was refunded.
+* All runs have finished. More than half of the scheduled reports ran, and the last has the revenue.
+* In a run of at least `MIN_MINUTES`, the first node's memory (`growth`) and the store (`ledger`)
+  level off.
+
+After a failure, the test prints the name of a folder with the logs of all nodes.
 """
 
 import argparse

@@ -8,7 +8,8 @@ Only `python -m meshc ...` and `python -c SCRIPT ...` are forked. Any other comm
 or environment variable that a fork cannot reproduce, starts a new process as `subprocess` does. Set
 `MESH_TEST_FORK=0` to start a new process for every command. Tests of start-up and of lazy imports
 must use `subprocess`, and so must a script that patches a module before another one imports it.
-A forked command never warns of a slow `:here` call.
+A forked command never warns of a slow `:here` call. Without `--all`, it also skips Python's last
+collection of cycles, so mark a test of that `slow`.
 """
 
 import atexit

@@ -1,4 +1,9 @@
-"""A run of the soundness fuzzer: examines inputs, groups the findings, and minimizes them."""
+"""A run of the soundness fuzzer: examines inputs, groups the findings, and minimizes them.
+
+Findings are grouped by a *signature*, which omits names and numbers. The smallest program of each
+group is minimized, unless it is compared with a model, and printed with the command that replays
+it. `--save DIR` also writes it as a project that `python -m tests.checked_build run` accepts.
+"""
 
 import os
 import re

@@ -1,4 +1,13 @@
-"""The inputs of the soundness fuzzer: generated programs, test programs, and their mutants."""
+"""The inputs of the soundness fuzzer: generated programs, test programs, and their mutants.
+
+A seed determines its input. Half of the inputs come from the type-directed generator, and some of
+those are split into modules. A few come from the generators of the differential tests, and the rest
+are mutants.
+
+In some programs the generator makes a deliberate mistake, such as an impl whose signature differs
+slightly from its interface. The compiler may reject such a program or a mutant, but if it accepts
+it, the program must not go wrong.
+"""
 
 import re
 from dataclasses import dataclass

@@ -1,6 +1,11 @@
 """Generator of functions that use a mailbox, of `Process.ask`, and of handlers that reply later.
 
 Every received value is bound with an annotation, so the checked build tests its type.
+
+One deliberate mistake is a function that needs another mailbox than the process that calls it. The
+generator passes it through data structures, generic functions, messages and services, to test the
+flow analysis of E0063. Another is a `Process.ask` with the wrong message or reply for a written
+`Pid<Service>`.
 """
 
 from collections.abc import Callable

@@ -1,4 +1,18 @@
-"""The oracles of the soundness fuzzer, which decide whether a program reveals a bug."""
+"""The oracles of the soundness fuzzer, which decide whether a program reveals a bug.
+
+Each of these is a *finding*:
+
+* The compiler crashes, exceeds its CPU time, or rejects a program that is known to be valid.
+* An assertion of the checked build fails, a run reports an internal error, or Python crashes.
+* The optimized build and the checked build differ in their output, panics or exit status.
+* The output differs from that of a model, or from that of the same program in one module.
+* A law that the program checks itself is violated. For example, each call must run the impl of its
+  receiver's type, and a request must get its own reply.
+
+A result is *inconclusive* if the checked build reaches its CPU time limit, overflows the stack or
+runs out of memory. So is a failed assertion or an internal error if the source contains an
+unchecked escape.
+"""
 
 import gc
 import re
