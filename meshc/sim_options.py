@@ -58,20 +58,25 @@ def add_sim_options(declare: Callable[..., object], prefix: str = "") -> None:
         "--sim-seed",
         type=_replay,
         metavar="N[:FAULTS]",
-        help="replay seed N and print its trace; 9:2,4 enables only faults 2 and 4",
+        help="replay seed N and print its trace, without checking `Sim.sometimes` and the events "
+        "of `Sim.at`; 9:2,4 enables only faults 2 and 4, 9:none enables none, and 9:2=a527e1.3 "
+        "anchors fault 2 to the third occurrence of an event; faults are numbered from 0, and "
+        "short timeouts count as fault 0",
     )
     add(
         "--sim-seeds",
         type=_seeds,
         metavar="N",
-        help="run N seeds in each simulation, or a range such as 100..200",
+        help="run N seeds in each simulation, or a range such as 100..200, which excludes 200; "
+        "with fewer seeds than the test's own, a `Sim.sometimes` that is never true or a "
+        "`Sim.chaos` without a fault is only a warning",
     )
     add(
         "--sim-seconds",
         type=_seconds,
         default=0,
         metavar="N",
-        help="run further seeds until each simulation has taken N seconds",
+        help="run further seeds until each simulation has taken N seconds of real time",
     )
     add(
         "--sim-limit",
@@ -80,7 +85,11 @@ def add_sim_options(declare: Callable[..., object], prefix: str = "") -> None:
         metavar="N",
         help=f"truncate a seed after N seconds of CPU time (default: {DEFAULT_LIMIT})",
     )
-    add("--sim-no-shrink", action="store_true", help="report a failing seed with all its faults")
+    add(
+        "--sim-no-shrink",
+        action="store_true",
+        help="report a failing seed with all its faults, and without a regression test",
+    )
 
 
 def sim_options(parsed: Namespace, shuffle: int | None, cores: int = 0) -> SimOptions:

@@ -1,6 +1,6 @@
 """The extension point through which the tests of the compiler add assertions to generated code.
 
-`tests/checked_build` implements it. See docs/internals/soundness-testing.md.
+`tests/checked_build` implements it. See docs/internals/testing.md.
 """
 
 import ast
