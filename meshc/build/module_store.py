@@ -6,11 +6,12 @@ trace that says when it is valid (`meshc.build.dependencies`). No entry refers t
 concurrent builds and eviction can cause only cache misses. The file format and the ownership checks
 are those of `meshc.cache_entries`. No file of a project is ever deserialized.
 
-The name also covers the file's absolute path and the files of the runtime. An entry holds up to
-`MAX_VARIANTS` variants of the code, for different optimizer options, coverage and test files. A
-test reuses the code from `meshc run`, unless the module reads a whole-program fact that differs.
-For example, a test always uses processes, so it cannot share the code of a program that does not.
-One more entry for each project holds the results of the ownership solver from its last build.
+The hash in the name also covers the file's absolute path and the files of the runtime. An entry
+holds up to `MAX_VARIANTS` variants of the code, for different optimizer options, coverage and test
+files. A test reuses the code from `meshc run`, unless the module reads a whole-program fact that
+differs. For example, a test always uses processes, so it cannot share the code of a program that
+does not. One more entry for each project holds the results of the ownership solver from its last
+build.
 """
 
 import os

@@ -16,4 +16,7 @@
     repl       the sessions of `meshc repl`
 
 docs/internals/cluster.md describes the design.
+
+A node's *creation* is the number that identifies its incarnation. To *dial* is to open an outgoing
+connection.
 """

@@ -25,4 +25,7 @@ instrument, spans              the events of statements, and their tracing
 
 Code that executes statements depends only on `database`, so it works with both drivers.
 `tests/properties/test_sql_databases.py` compares random statements in both databases.
+
+A *session* is one open database connection, and a *handle* is a program's revocable reference to
+it. A process *borrows* or *checks out* a session from a pool.
 """

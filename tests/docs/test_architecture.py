@@ -64,24 +64,13 @@ def _sources(pattern: str, *globs: str) -> set[str]:
 
 
 @pytest.mark.parametrize("package", ["meshc", "meshrt"])
-def test_overview_lists_the_layers_from_the_bottom_up(package: str) -> None:
+def test_docstring_lists_the_layers_from_the_bottom_up(package: str) -> None:
     contracts = read_configuration(str(ROOT / ".importlinter"))["contracts_options"]
     (layers,) = [each["layers"] for each in contracts if each.get("containers") == [package]]
     depths = {name: depth for depth, layer in enumerate(layers) for name in layer.split(" | ")}
-    listed = _first_column("internals/overview.md", f"Module of `{package}`")
+    listed = re.findall(r"^(\w+)  ", import_module(package).__doc__ or "", re.MULTILINE)
     assert set(listed) == _modules(package)
     assert listed == sorted(listed, key=depths.__getitem__, reverse=True)
-
-
-@pytest.mark.parametrize(
-    ("page", "header", "package"),
-    [
-        ("type-checker.md", "Module of `meshc.types`", "meshc.types"),
-    ],
-)
-def test_structure_table_lists_every_module(page: str, header: str, package: str) -> None:
-    # The package `rules` has its own table.
-    assert set(_first_column(f"internals/{page}", header)) == _modules(package) - {"rules"}
 
 
 def test_runtime_page_lists_every_instrument() -> None:
@@ -108,5 +97,5 @@ def test_package_docstring_that_lists_modules_lists_all_of_them() -> None:
         modules = _modules(package)
         if len(modules.intersection(re.findall(r"^ *(\w+)/?  ", text, re.MULTILINE))) > 1:
             missing[package] = modules - set(re.findall(r"\w+", text))
-    assert {"meshc.ranges", "meshrt.cluster", "meshrt.process.core"} <= missing.keys()
+    assert {"meshc.ranges", "meshc.types", "meshrt.cluster", "meshrt.process.core"} <= set(missing)
     assert {package: names for package, names in missing.items() if names} == {}

@@ -308,8 +308,6 @@ EXECUTED = {
         "README.md",
         "docs/guide/from-python.md",
         "docs/guide/from-other-languages.md",
-        "docs/internals/generated-code.md",
-        "docs/internals/optimizer.md",
         "docs/topics/clients.md",
         "docs/topics/computing.md",
         "docs/topics/mesh-in-python.md",
@@ -337,7 +335,7 @@ EXECUTED = {
     "peg": {"docs/reference/grammar.md"},
 }
 """The documents that may contain each kind of code block, apart from programs, their output and
-shell sessions. Each kind has its own test, except for the Python excerpts in docs/internals."""
+shell sessions. Each kind has its own test."""
 
 
 def test_every_kind_of_block_is_tested() -> None:

@@ -13,8 +13,8 @@ factory, so the closure is correct for any captures, and its calling convention 
 Local functions, library functions and constructors get factories too. A top-level function needs
 none, because it has a name. See `meshrt.process.core.function_references`.
 
-Such a program has `Effects.sends_functions`. The callbacks of library functions and the targets of
-`spawn` never become data, so they get no factory.
+A program that can be a node has `Effects.sends_functions`. The callbacks of library functions and
+the targets of `spawn` never become data, so they get no factory.
 """
 
 import ast

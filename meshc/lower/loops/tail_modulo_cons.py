@@ -9,7 +9,7 @@ A function that prepends to the result of its own recursive call also becomes a 
 
 It therefore runs in constant stack space for lists of any length.
 
-The same applies to `[a, b] ++ f(rest)`. Infinite recursion of this form exhausts memory instead of
+`[a, b] ++ f(rest)` becomes a loop too. Infinite recursion of this form exhausts memory instead of
 the stack.
 """
 

@@ -7,8 +7,7 @@ A declared type parameter gets the bound `SqlValue` instead, whose dictionary co
 A list in the place of one value becomes one parameter. Its items get the bound `SqlValue` if their
 type is still unknown.
 
-Such an argument is inferred with a special hint, which list and map literals pass on to their
-items.
+An SQL argument is inferred with a special hint, which list and map literals pass on to their items.
 """
 
 from meshc.syntax import tree

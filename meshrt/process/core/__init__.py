@@ -37,4 +37,9 @@ test_mode       the switch for tests, and their stubs
 instrument      the events to which tracing listens
 unique_ids      the IDs of timers and WebSocket connections
 run_state       module-level state that is cleared for each run
+
+`process`, `carrier`, `trio_call`, `quiescence`, `spawning` and `suspending` form an import cycle,
+because a process and its carrier refer to each other. Two imports in `process` close it: `Carrier`
+for an annotation, and `await_trio`, which `Process.trio` loads on first use. Without the cycle,
+protocols would have to repeat the attributes of these classes.
 """

@@ -1,7 +1,7 @@
 """The context of a crash: the process, its last message, its state and its supervisor.
 
 Nothing is recorded before a crash. The message and the state are local variables in the frames of
-the traceback, and the compiler lists their names (docs/internals/generated-code.md).
+the traceback, and the compiler lists their names (`meshc.lower.module`).
 """
 
 from collections.abc import Callable, Sequence

@@ -10,4 +10,8 @@ thread_pool        the threads for blocking calls, and the brief wait for a resu
 thread_offload     blocking calls that run in a thread while the process is parked
 async_stdio        standard output and standard error with backpressure
 server_output      the standard streams of a server, which drop output instead of blocking
+
+A *tick* is one time slice, and is unrelated to the cluster's tick time. The *background queue*
+holds the preempted processes and the runtime's low-priority work. *Offloading* runs a blocking call
+in a thread, or a job in a worker OS process.
 """

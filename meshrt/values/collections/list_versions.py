@@ -19,9 +19,9 @@ Another thread may run between any two bytecodes. Two rules make that safe witho
 2. **A link or overlay is correct both before and after the write**, because it has the items of the
    slots that change.
 
-The rows of a grid thus remain Python lists. Rows that share a buffer, as after
-`List.repeat(row, n)`, start with overlays, and get their own buffers once the writes have paid for
-a copy.
+The rows of a grid remain Python lists, even without the optimizer. Rows that share a buffer, as
+after `List.repeat(row, n)`, start with overlays, and get their own buffers once the writes have
+paid for a copy.
 """
 
 from sys import getrefcount
