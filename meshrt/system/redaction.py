@@ -31,7 +31,10 @@ lazy from meshrt.system.secret_patterns import QUOTED, UNQUOTED
 __mesh_preemptible__ = True
 
 MAX_LINE = 16_384
-"""The default limit of `redact`, in characters."""
+"""The length of a line of a crash report or an error message.
+
+Limit (operating, characters): The line is truncated, with a note.
+"""
 
 # The number of characters after a limit that are searched for the rest of a URL.
 _MARGIN = 1024

@@ -13,8 +13,14 @@ from meshc.tools.dashboard.observe_client import (
 from meshc.tools.dashboard.replies import KeyFigures
 from meshrt.cluster.admin.admin_client import AdminRequestError, query_status, route_of
 
-# The longest wait for one node, in seconds. The others stop sampling 10 s after their last query.
 _MAX_TIMEOUT = 5.0
+"""The wait of `meshc observe --keys` for one node. `--by memory` adds the time to measure.
+
+Limit (operating, seconds): The command names the node above the list.
+
+The wait must be short, because the other nodes stop sampling 10 s after their last query.
+"""
+
 # The additional seconds for which a node may measure sizes.
 _MEASURING_TIME = 3.0
 _MAX_THREADS = 256

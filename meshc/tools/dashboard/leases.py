@@ -12,7 +12,10 @@ from typing import Literal
 from meshc.tools.dashboard.replies import LeaseReport, Leases
 
 MAX_LEASES = 200
-"""The number of leases that the page receives."""
+"""The leases that the dashboard lists.
+
+Limit (operating, leases): The list is incomplete.
+"""
 
 
 type LeaseState = Literal["held", "releasing", "vacant", "claimed"]

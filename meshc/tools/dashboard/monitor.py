@@ -38,7 +38,11 @@ INTERVAL = 1.0
 """The seconds between two polls of a node."""
 
 HISTORY = 600.0
-"""The seconds for which samples, and nodes that have left, are kept."""
+"""The history of the dashboard.
+
+Limit (operating, seconds): It discards older samples, and removes a node that has not answered and
+that no peer has listed for that long.
+"""
 
 PATIENCE = 2.0
 """The seconds after which an unanswered query marks its node as down.
@@ -51,6 +55,11 @@ IDLE_TIMEOUT = 5.0
 
 # These limits bound the threads and the memory that a faulty node can make the tool use.
 MAX_NODES = 256
+"""The nodes that the dashboard polls.
+
+Limit (operating, nodes): It reports an error, and does not show the others.
+"""
+
 MAX_SAMPLE_BYTES = 128 << 10
 
 _NO_SNAPSHOT: Snapshot[Metric] = Snapshot(

@@ -41,14 +41,29 @@ lazy from meshrt.cluster.state.cluster import Cluster
 # HTTP timing stops this many seconds after the last snapshot.
 _TIMING_SECONDS: Final = 10
 
-# The numbers of leases and clients in a snapshot, which the dashboard requests every second.
 _SNAPSHOT_LEASES: Final = 100
+"""The leases that a node reports to the dashboard.
+
+Limit (operating, leases): The list is incomplete.
+
+The dashboard requests a snapshot every second, so its lists must be short.
+"""
+
 _SNAPSHOT_CLIENTS: Final = 100
+"""The clients that a node reports to the dashboard.
+
+Limit (operating, clients): The dashboard lists only the busiest.
+"""
 
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
 
-# The most keys in a reply. They are described without a pause.
 _MAX_KEYS: Final = 1000
+"""The keys that a node reports to `meshc observe --keys`.
+
+Limit (operating, keys): A greater `--limit` lists no more keys of that node.
+
+The node describes them without a pause.
+"""
 
 
 async def handle_query(

@@ -37,7 +37,10 @@ from meshrt.process.observe.tracing.spans import (
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 MAX_HOPS: Final = 32
-"""The number of stored messages in a row, and of the attempts of each, that a trace follows."""
+"""The stored casts and timers in a row that one trace follows, and the attempts of each.
+
+Limit (operating, messages): Further ones have no span in that trace.
+"""
 
 NAMERS: Final[list[Callable[[str, str], str | None]]] = []
 """Functions of higher layers that name the spans of their entity types' handlers.

@@ -21,9 +21,17 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# The timeout of a check, and the lifetime of its result, in seconds.
 _TIMEOUT: Final = 1.0
+"""The running time of a readiness check.
+
+Limit (operating, seconds): The check is killed, and fails.
+"""
+
 _LIFETIME: Final = 1.0
+"""The time for which a node caches the result of a readiness check.
+
+Limit (operating, seconds): The next probe or scrape runs the check again.
+"""
 
 STATUSES: Final = ("starting", "ready", "failing", "stopping")
 

@@ -21,6 +21,13 @@ from meshrt.process.behaviours.service import Request, Server
 from meshrt.process.core.process import Process
 from meshrt.process.observe.process_info import frames
 
+_TIMEOUT: Final = 3.0
+"""The time for which a node measures memory for `meshc observe`.
+
+Limit (operating, seconds): It stops, and the output says how many processes or keys it did not
+reach.
+"""
+
 # The sample sizes: the elements of a collection, and the objects of a nesting level.
 _SAMPLE_SIZE: Final = 200
 _LEVEL_SIZE: Final = 2000
@@ -37,7 +44,7 @@ _SCALARS: Final = frozenset({str, int, float, bool, bytes, type(None)})
 class Meter:
     """One measurement of any number of processes, which stops after `timeout` seconds."""
 
-    def __init__(self, timeout: float = 3.0) -> None:
+    def __init__(self, timeout: float = _TIMEOUT) -> None:
         self._resumed_at = monotonic()
         self._deadline = self._resumed_at + timeout
 

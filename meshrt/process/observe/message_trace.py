@@ -16,7 +16,10 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.observe.interception import set_tap
 
 HISTORY_LENGTH: Final = 20
-"""The number of messages in the history of a process."""
+"""The latest messages of a process that `meshc observe` shows.
+
+Limit (operating, messages): The older ones are left out.
+"""
 
 RECORDS: Final[dict[Process, deque[object]]] = per_run({})
 """The message history of each recorded process, oldest first."""

@@ -21,7 +21,11 @@ lazy from meshrt.system import log
 Labels = tuple[str, ...]
 
 MAX_SERIES: Final = 1000
-"""The number of label sets of a metric beyond which new ones are recorded as `_other`."""
+"""The combinations of label values of one metric.
+
+Limit (operating, series): Further ones are recorded with `_other` for every label, and the node
+logs one warning.
+"""
 
 REGISTRY: Final[dict[str, Metric]] = {}
 """All metrics by name. A module declares them before a run starts, so they outlive the run."""

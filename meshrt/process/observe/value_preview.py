@@ -25,10 +25,31 @@ LIMIT: Final = 1000
 UNAVAILABLE = sentinel("UNAVAILABLE")
 """A stand-in for a value that optimized code no longer holds in its ordinary form."""
 
-# The limits of an outline: the characters of all and of a string, and the items of a collection.
-_OUTLINE_LIMIT, _STRING_LIMIT, _ITEM_LIMIT = 4000, 200, 10
-# The size up to which an outline may restore the order of a map or a set, which copies it.
+_OUTLINE_LIMIT: Final = 4000
+"""The length of a key's state in `meshc observe --show-values`.
+
+Limit (operating, characters): The state is abbreviated.
+"""
+
+_STRING_LIMIT: Final = 200
+"""The length of a string in such a state.
+
+Limit (operating, characters): The string is abbreviated.
+"""
+
+_ITEM_LIMIT: Final = 10
+"""The items of a collection in such a state.
+
+Limit (operating, items): The others are only counted.
+"""
+
 _REORDER_LIMIT: Final = 10_000
+"""The size of a map or a set in such a state.
+
+Limit (operating, items): The output may have only its count.
+
+An outline may have to restore the order of the items, which copies the collection.
+"""
 
 _BEING_CHANGED: Final = "(being changed)"
 _TYPE_NAMES: Final = {"str": "String", "NoneType": "()"}

@@ -5,6 +5,10 @@ from collections.abc import Callable
 from typing import Any, Final
 
 _MAX_REPORTS: Final = 100
+"""The crash reports that a node keeps for the dashboard.
+
+Limit (operating, reports): The oldest report is discarded.
+"""
 
 _BURST: Final = 10
 """The crash reports for one source line in 10 seconds.

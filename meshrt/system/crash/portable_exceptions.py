@@ -16,7 +16,16 @@ from meshrt.system.crash.python_traceback import CALLERS, is_internal
 from meshrt.system.redaction import redact
 
 MAX_FRAMES: Final = 100
+"""The frames of an exception that an error tracker receives.
+
+Limit (operating, frames): The outermost frames are left out.
+"""
+
 _MAX_CAUSES: Final = 10
+"""The causes of an exception that an error tracker receives.
+
+Limit (operating, causes): The earliest causes are left out.
+"""
 
 Chain = list[dict[str, Any]]
 """An exception and its causes. Each has the `module` and the `name` of its class, the nearest

@@ -47,8 +47,13 @@ from meshrt.system.crash.python_traceback import positions_only
 MAX_ROWS: Final = 500
 """The largest number of runs or entries in a reply."""
 
-# The bytes beyond which a value is described by its size. Deserializing it would stall the node.
 _MAX_VALUE: Final = 16_384
+"""The stored size of an argument or a result in the dashboard's timeline of a run.
+
+Limit (operating, bytes): The timeline shows only its size.
+
+Deserializing a large value would stall the node.
+"""
 
 # The same for the `Err` of a failed run, of which a list has hundreds.
 _MAX_ERR: Final = 1024

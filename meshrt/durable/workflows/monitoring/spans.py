@@ -30,7 +30,13 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.observe.tracing.spans import CONSUMER, CURRENT, Span, parse_context, start_trace
 
 MAX_PASSES: Final = MAX_HOPS // 2
-"""The hops after which a tail call starts a new trace. The last pass has the others for itself."""
+"""The tail calls of a run that one trace follows.
+
+Limit (operating, calls): The run continues in a new trace, which the attribute
+`mesh.workflow.next_trace_id` names.
+
+Each call is a hop. The last pass has the other hops for itself.
+"""
 
 # The other requests to a record are the runtime's own, or are long polls.
 _PROGRAM_REQUESTS: Final = ("start", "signal", "cancel", "resume", "status")

@@ -26,12 +26,21 @@ from meshrt.process.observe.tracing.collector import EXPORT_THREAD, redact_expor
 from meshrt.process.observe.tracing.spans import FINISHED, Span, take_finished
 from meshrt.system.redaction import redact_data
 
-# The export holds the interpreter lock, so it is limited to one batch in each interval of seconds.
-_BATCH: Final = 500
-_INTERVAL: Final = 0.2
+_SPANS_PER_SECOND: Final = 2500
+"""The spans that a node exports in a second.
 
-# The seconds for which a program's exit waits for the collector.
+Limit (operating, spans): Further spans wait, and are dropped when their queue is full.
+"""
+
+# The export holds the interpreter lock, so it is limited to one batch in each interval of seconds.
+_INTERVAL: Final = 0.2
+_BATCH: Final = round(_SPANS_PER_SECOND * _INTERVAL)
+
 _FLUSH_TIMEOUT: Final = 3.0
+"""The wait of an exiting program for the collector of traces.
+
+Limit (operating, seconds): The remaining spans are lost.
+"""
 
 # The minimum seconds between two log lines of the exporter, which reports every failed attempt.
 _LOG_INTERVAL: Final = 60.0

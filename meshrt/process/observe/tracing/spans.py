@@ -29,14 +29,32 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 INTERNAL, SERVER, CLIENT, CONSUMER = 0, 1, 2, 4
 
 MAX_QUEUED: Final = 2048
-"""The number of finished spans that may wait for the export. Further spans are dropped."""
+"""The finished spans that wait for their export.
+
+Limit (operating, spans): The node drops further spans, and counts them in
+`mesh_spans_dropped_total`.
+"""
 
 TRACES_PER_SECOND: Final = 100
-"""The number of sampled traces that the default sampler starts in a second."""
+"""The new traces that a node records in a second, unless `OTEL_TRACES_SAMPLER` is set.
 
-# The limits of one span, which bound the memory of the queue.
+Limit (operating, traces): Further requests are not traced, unless their `traceparent` header asks
+for it.
+"""
+
 _MAX_ATTRIBUTES: Final = 128
+"""The attributes of a span.
+
+Limit (operating, attributes): Further ones are dropped.
+
+This limit and the next bound the memory of the queue.
+"""
+
 _MAX_TEXT: Final = 2048
+"""The length of a string in a span.
+
+Limit (operating, characters): The string is abbreviated.
+"""
 
 _TRACEPARENT: Final = re.compile(
     r"(?!ff)([0-9a-f]{2})-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(-[^,]*)?"
