@@ -29,8 +29,16 @@ def counter(name: str, help: str, labels: List) -> Metric:
     """Declare a counter, which only increases, with a description and the names of its labels.
 
     By convention the name ends in `_total`, and Prometheus receives it with that suffix. Repeating
-    a declaration returns the same metric. Panics if a name is invalid or reserved, or if the metric
-    is already declared in another way.
+    a declaration returns the same metric. It panics if the name is in use with another kind,
+    description, labels or buckets.
+
+    A name consists of ASCII letters, digits, `_` and `:`, and does not start with a digit. The
+    prefixes `mesh_`, `http_server_`, `db_client_`, `process_` and `python_` are reserved. An
+    invalid or reserved name is a compile error if it is a literal, and otherwise a panic.
+
+    The values belong to one node, and last until its OS process exits. The tests of a file share
+    them. A metric cannot be sent to another node, and a function that uses `Metric` does not run on
+    other cores.
 
     Example: let sold = Metric.counter("sold_total", "Items sold.", ["item"])
     """

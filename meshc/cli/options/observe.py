@@ -13,9 +13,30 @@ DESCRIPTION = (
     "press Ctrl-C. With --keys, rank the entities and sharded keys of the whole cluster. With "
     "--web, serve a dashboard of the whole cluster."
 )
+_EPILOG = (
+    "The column `time` is the CPU usage during the last second, as a share of one core. The "
+    "node samples it only while it is observed. For a key, it includes jobs and the "
+    "serialization of an entity's state, but no work in workers or in the database. `turns` "
+    "is an entity's requests per second, and `queue` counts the requests that wait. `size` is "
+    "an entity's size in the store, or with --by memory an estimate of a sharded key's "
+    "memory. The lists have only the keys in memory.\n\n"
+    "Any node can show a key, such as `'Board(\"plans\")'`, `'Seat(7)'`, or `Clock` for a "
+    "single instance. The type is its name in the source or its stored name, with the module "
+    "if it is ambiguous. The lookup starts no key and waits for no handler. An entity is "
+    "`idle`, `loading`, `running`, `committing`, `not stored` (it has no state in the store "
+    "yet), `unreadable` (by its owner's build) or `not in memory`. A sharded key has the "
+    "status of its process, or is `not running`. A key can also be `moving`, or have `no "
+    "host`.\n\n"
+    "With --by memory, the state of a process includes the variables of its running "
+    "functions. The sizes are estimates: large collections are sampled, shared data counts "
+    "for each process, and the data behind Python objects and handles does not count. A "
+    "second table has the size, the five largest keys and the backlog of each entity type on "
+    "the node. Its rows in parentheses belong to workflows."
+)
 
 
 def add_options(parser: Parser) -> None:
+    parser.epilog = _EPILOG
     parser.usage = "meshc observe [OPTIONS] NODE [PROCESS]"
     parser.add_argument("target", metavar="NODE", help="name@host:port, or a forwarded host:port")
     parser.add_argument(
@@ -33,7 +54,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--by",
         choices=["mailbox", "time", "restarts", "memory"],
-        help="sort processes by mailbox length (default), CPU time, restart count or memory",
+        help="sort processes by mailbox length (default), CPU time, restart count or memory; time "
+        "also lists the node's busy entities, and memory prints only once",
     )
     parser.add_argument(
         "--limit",
@@ -60,7 +82,9 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--show-values",
         action="store_true",
-        help="show the state of a key, and in the dashboard the arguments and results of runs",
+        help="show the state of a key with the number of its uncommitted turns, and in the "
+        "dashboard the arguments and results of runs; no code of the program runs, so a value with "
+        "its own Debug or Display appears as Name(…)",
     )
 
 
