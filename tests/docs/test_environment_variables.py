@@ -1,4 +1,4 @@
-"""Tests that `docs/reference/environment-variables.md` agrees with the code."""
+"""Every environment variable is documented, for users or for contributors."""
 
 import ast
 import re
@@ -12,10 +12,10 @@ from tests.support.environment import only_variables
 
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs/reference/environment-variables.md"
+CONTRIBUTING = ROOT / "docs/CONTRIBUTING.md"
 
 NAME = re.compile(r"[A-Z][A-Z0-9_]+")
 MESH_NAME = re.compile(r"MESH_[A-Z_]*[A-Z]")
-"""The expressions that denote the environment."""
 
 # Mesh sets a default for git, which the inherited environment overrides.
 INDIRECT = {"GIT_ALLOW_PROTOCOL"}
@@ -103,41 +103,27 @@ def read_by_project() -> set[str]:
     return found
 
 
-def documented() -> list[str]:
-    cells = re.findall(r"^\| (`.*?) \|", PAGE.read_text(), re.MULTILINE)
-    return [name for cell in cells for name in NAME.findall(cell)]
+def documented(page: Path) -> set[str]:
+    """Return the variables in the first column of the tables of `page`."""
+    cells = re.findall(r"^\| (`.*?) \|", page.read_text(), re.MULTILINE)
+    return {name for cell in cells for name in re.findall(f"`({NAME.pattern})`", cell)}
 
 
 @pytest.mark.slow
-def test_table_lists_exactly_the_variables_that_the_code_reads() -> None:
-    assert sorted(documented()) == sorted(read_by_project())
+def test_every_variable_that_the_code_reads_is_documented() -> None:
+    read = read_by_project()
+    assert read - documented(PAGE) - documented(CONTRIBUTING) == set()
+    assert documented(CONTRIBUTING) - read == set()
 
 
-@pytest.mark.parametrize(
-    "setting", [s for s in settings.DECLARED.values() if not isinstance(s, settings.Text)], ids=str
-)
-def test_row_has_the_declared_default_and_values(setting: settings.Setting) -> None:
-    (row,) = re.findall(rf"^\| `{setting}` .*", PAGE.read_text(), re.MULTILINE)
-    default = row.split(" | ")[2]
-    if isinstance(setting, settings.Bounded):
-        has_maximum = setting.maximum != settings.MAX_INTEGER
-        assert (setting.range if has_maximum else f"The minimum is {setting.minimum}.") in row
-    if isinstance(setting, settings.IntegerOrWord):
-        assert f"`{setting.word}`" in row
-    if isinstance(setting, settings.Choice):
-        assert [choice for choice in setting.choices if f"`{choice}`" not in row] == []
-    if isinstance(setting, settings.StoreUrl):
-        assert default == f"`sqlite:{setting.default_path}`"
-    elif isinstance(setting, settings.Bounded | settings.Choice):
-        # A description instead of a value means that the reader chooses the default.
-        literal = re.fullmatch(r"`(\w+)`", default)
-        with only_variables():
-            declared = setting.get()
-        assert (literal and literal[1]) == (str(declared) if declared else None)
+def test_page_has_the_default_store() -> None:
+    with only_variables():
+        assert f"| `sqlite:{settings.STORE.default_path}` |" in PAGE.read_text()
 
 
 def test_documented_variables_cause_no_warning() -> None:
-    with only_variables(**dict.fromkeys(set(documented()) - settings.DECLARED.keys(), "1")):
+    undeclared = (documented(PAGE) | documented(CONTRIBUTING)) - settings.DECLARED.keys()
+    with only_variables(**dict.fromkeys(undeclared, "1")):
         assert settings.check() == []
 
 

@@ -5,11 +5,13 @@ import os
 import pytest
 
 from tests.docs.code_blocks import ROOT
-from tests.docs.generators import MARKER, commands, limits
+from tests.docs.generators import MARKER, commands, environment, limits, metrics
 
 GENERATORS = {
     "command-line.md": commands.generate,
+    "environment-variables.md": environment.generate,
     "limits.md": limits.generate,
+    "metrics.md": metrics.generate,
 }
 
 

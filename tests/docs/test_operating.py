@@ -1,4 +1,4 @@
-"""Tests for the guide's Prometheus configuration and the reference's alert rules."""
+"""Tests for the Prometheus configuration and the alert rules in samples/prometheus."""
 
 import json
 import re
@@ -15,14 +15,14 @@ import pytest
 from meshrt.process.observe import runtime_metrics
 from meshrt.process.observe.metrics import Metric
 from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
-from tests.docs.code_blocks import BLOCKS, ROOT
+from tests.docs.code_blocks import ROOT
+from tests.docs.samples import SAMPLES
 from tests.support.free_ports import reserved_ports
 from tests.support.urls import read_url
 from tests.web.http_client import port_of
 
 PAGE = ROOT / "docs/topics/operating.md"
-RULES_PAGE = ROOT / "docs/reference/metrics.md"
-FILES = {block.name: block.text for block in BLOCKS[PAGE] + BLOCKS[RULES_PAGE] if block.name}
+FILES = {path.name: path.read_text() for path in (SAMPLES / "prometheus").iterdir()}
 
 NODE = """
 let sold = Metric.counter("shop_sold_total", "Items sold.", ["item"])
@@ -40,17 +40,26 @@ end
 """
 
 
-def test_chapter_and_rules_name_only_metrics_and_labels_that_exist() -> None:
+def test_page_and_sample_name_only_metrics_and_labels_that_exist() -> None:
     labels = {"process_resident_memory_bytes": set[str]()}
     for metric in vars(runtime_metrics).values():
         if isinstance(metric, Metric):
             suffixes = ("", "_bucket", "_count", "_sum") if metric.kind == "histogram" else ("",)
             labels |= {metric.name + suffix: set(metric.labels) for suffix in suffixes}
     name = re.compile(r"\b(?:mesh|http_server|db_client|process)_\w+")
-    assert set(name.findall(PAGE.read_text() + FILES["alerts.yml"])) - labels.keys() == set()
+    # The table of JSON logs has the field `process_key`.
+    used = set(name.findall("\n".join([PAGE.read_text(), *FILES.values()]))) - {"process_key"}
+    assert used - labels.keys() == set()
     for rule in FILES["alerts.yml"].split("- alert:")[1:]:
         known = {"job", "instance"}.union(*(labels[each] for each in name.findall(rule)))
         assert set(re.findall(r"(?:\$labels\.|\{(?=\w+=))(\w+)", rule)) <= known, rule
+
+
+def test_page_names_only_alerts_that_exist() -> None:
+    failures = PAGE.read_text().partition("## Failures")[2]
+    named = set(re.findall(r"`((?:[A-Z][a-z]+){2,})`", failures))
+    assert named
+    assert named <= set(re.findall(r"- alert: (\w+)", FILES["alerts.yml"]))
 
 
 def installed(program: str) -> str:

@@ -1,6 +1,7 @@
 """Constants with their docstrings, which Python does not keep at run time."""
 
 import ast
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib import import_module
@@ -45,3 +46,29 @@ def _paragraphs(statement: ast.stmt | None) -> list[str]:
         case ast.Expr(ast.Constant(str(text))):
             return [" ".join(part.split()) for part in cleandoc(text).split("\n\n")]
     return []
+
+
+@dataclass(frozen=True)
+class Group:
+    """The constants after a comment `# Group: TITLE`, whose further lines are the introduction."""
+
+    title: str
+    introduction: str
+    constants: list[Constant]
+
+    def heading(self) -> str:
+        """Return the start of the group's section, in Markdown."""
+        return f"## {self.title}\n\n" + (self.introduction and f"{self.introduction}\n\n")
+
+
+def groups(path: Path) -> list[Group]:
+    """Return the groups of a source file in order."""
+    source = path.read_text(encoding="utf-8")
+    by_line = {}
+    for found in re.finditer(r"^# Group: (.+)\n((?:# .+\n)*)", source, re.MULTILINE):
+        introduction = "\n".join(line.removeprefix("# ") for line in found[2].splitlines())
+        by_line[source.count("\n", 0, found.start())] = Group(found[1], introduction, [])
+    for constant in constants(path):
+        if earlier := [line for line in by_line if line < constant.expression.lineno]:
+            by_line[earlier[-1]].constants.append(constant)
+    return list(by_line.values())

@@ -15,7 +15,7 @@ unit of the value, and the consequence of exceeding it. Other paragraphs are for
 import re
 from dataclasses import dataclass
 
-from meshrt.system.settings import Setting
+from meshrt.system.settings import Integer
 from tests.docs.generators import table
 from tests.docs.generators.constants import ROOT, Constant, constants
 
@@ -86,7 +86,9 @@ def limit_of(constant: Constant) -> Limit | None:
     assert found, f"{constant.module}.{constant.name}: invalid declaration: {line}"
     assert found["topic"] in TOPICS, f"{constant.module}.{constant.name}: unknown topic"
     value = constant.value()
-    if isinstance(value, Setting):
+    if isinstance(value, Integer) and value.default < value.minimum:
+        shown = f"None, or `{value}`"
+    elif isinstance(value, Integer):
         shown = f"{amount(value.default, found['unit'])}, or `{value}`"
     else:
         shown = amount(value, found["unit"])
