@@ -1,4 +1,4 @@
-"""The error for features that Windows lacks. docs/reference/platforms.md lists them."""
+"""The error for features that Windows lacks. docs/topics/deployment.md lists them."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""Tests that run the recipes in the guide's deployment chapter.
+"""Tests that run the recipes of the page on deployment, and the certificates of that on clusters.
 
 `/opt`, `/srv` and `/etc` are mapped into a temporary folder, and two loopback addresses
 simulate two machines. Dependencies come from the test environment.
@@ -26,7 +26,8 @@ from tests.docs.code_blocks import BLOCKS, ROOT, TIMEOUT
 from tests.support.free_ports import reserved_ports
 from tests.support.urls import read_url
 
-CHAPTER = BLOCKS[ROOT / "docs" / "topics" / "deployment.md"]
+PAGE = ROOT / "docs" / "topics" / "deployment.md"
+CHAPTER = BLOCKS[PAGE]
 PROJECT = ("meshc", "meshrt", "docs", "pyproject.toml", "README.md", "LICENSE")
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the recipes are for Linux")
@@ -135,9 +136,12 @@ def test_first_chapter_installs_like_the_systemd_recipe() -> None:
 @pytest.mark.external
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is needed for the cookie")
 def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
-    install, cookie, certificates = blocks("sh")
+    install, cookie = blocks("sh")
+    clusters = BLOCKS[PAGE.with_name("clusters.md")]
+    (certificates,) = (block.text for block in clusters if "openssl req" in block.text)
     (unit,) = blocks("ini")
-    healthy, refused = blocks("text")
+    healthy = blocks("text")[0]
+    (refused,) = re.findall(r"`(failed: TLS error.*?)`", PAGE.read_text())
     with reserved_ports(3) as (port, first, second):
         machine = Machine(tmp_path, port)
         machine.run(install)
@@ -174,6 +178,6 @@ def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
         for name, file in [("CA", "ca.pem"), ("CERT", "node1.pem"), ("KEY", "node1.key")]:
             one[f"MESH_TLS_{name}"] = file
         with machine.running(start, **other), machine.running(start, **one) as with_certificate:
-            expected = re.escape(machine.here(refused).strip()).replace("…", ".*")
+            expected = re.escape(f"handshake with discovery@127.0.0.2:{port} {refused}")
             read_until(with_certificate, expected)
             assert health(first, 0)["others"] == 0

@@ -311,6 +311,7 @@ EXECUTED = {
         "docs/topics/clients.md",
         "docs/topics/computing.md",
         "docs/topics/mesh-in-python.md",
+        "docs/topics/operating.md",
         "docs/topics/python.md",
         "docs/topics/views.md",
     },
@@ -320,11 +321,6 @@ EXECUTED = {
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-other-languages.md"},
     "gleam": {"docs/guide/from-other-languages.md"},
-    "yaml": {
-        "docs/reference/metrics.md",
-        "docs/topics/kubernetes.md",
-        "docs/topics/operating.md",
-    },
     "nginx": {"docs/topics/web.md"},
     "ini": {"docs/topics/deployment.md"},
     "toml": {

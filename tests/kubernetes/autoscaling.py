@@ -1,4 +1,4 @@
-"""The autoscaling example of docs/topics/kubernetes.md, with a stand-in for KEDA.
+"""The autoscaling example of samples/prometheus, with a stand-in for KEDA.
 
 Prometheus and the Horizontal Pod Autoscaler are real. Like KEDA, the stand-in turns the example's
 `ScaledObject` into an autoscaler, and serves the result of its query as an external metric.
@@ -16,7 +16,7 @@ from urllib.parse import urlencode
 
 import yaml
 
-from tests.docs.code_blocks import BLOCKS, ROOT
+from tests.docs.samples import SAMPLES
 from tests.kubernetes.cluster import FILES, HOST, apply, kubectl, start_server, wait_until
 from tests.kubernetes.shop import request
 from tests.support.certificates import TestAuthority
@@ -58,8 +58,7 @@ spec:
 
 
 def _example(name: str) -> Any:
-    (block,) = (block for block in BLOCKS[ROOT / "docs/topics/kubernetes.md"] if block.name == name)
-    return yaml.safe_load(block.text)
+    return yaml.safe_load((SAMPLES / "prometheus" / name).read_text())
 
 
 def _evaluate(query: str) -> str | None:
@@ -94,9 +93,9 @@ class _Metrics(BaseHTTPRequestHandler):
 @contextmanager
 def autoscaler() -> Iterator[int]:
     """Scale the workers as the example does. Yield their greatest number."""
-    spec = _example("autoscaling.yml")["spec"]
+    spec = _example("keda.yml")["spec"]
     trigger = spec["triggers"][0]["metadata"]
-    settings = _example("prometheus.yml")
+    settings = _example("kubernetes.yml")
     # Outside a pod, Prometheus needs to be told where the API server is.
     settings["scrape_configs"][0]["kubernetes_sd_configs"][0]["kubeconfig_file"] = "kubeconfig"
     (FILES / "prometheus.yml").write_text(yaml.safe_dump(settings))

@@ -62,7 +62,7 @@ def frames(exception: dict[str, Any]) -> list[tuple[str, str]]:
 def run(tmp_path: Path) -> Iterator[Callable[..., Outcome]]:
     pytest.importorskip("sentry_sdk")
     shutil.copytree(Path(__file__).parent / "programs" / "tracked", tmp_path, dirs_exist_ok=True)
-    blocks = BLOCKS[ROOT / "docs/reference/command-line.md"]
+    blocks = BLOCKS[ROOT / "docs/topics/operating.md"]
     (example,) = (block.text for block in blocks if block.name == "tracking.py")
     # The SDK would import every library that it supports in each worker, which takes seconds.
     example = example.replace("init(", "init(auto_enabling_integrations=False, ")

@@ -17,7 +17,8 @@ def add_options(parser: Parser) -> None:
     parser.epilog = (
         "A file with syntax errors is reported and left unchanged. The other files are still "
         "formatted, and the exit status is 1. For pre-commit, add a local hook with `entry: meshc "
-        "fmt --check`, `language: system` and `files: \\.mpl$`."
+        "fmt --check`, `language: system` and `files: \\.mpl$`. With --diff or `-`, control "
+        "characters are escaped only on a terminal. A pipe or a file receives the exact bytes."
     )
     parser.add_argument("paths", metavar="PATH", nargs="+", help="a directory, a .mpl file, or -")
     parser.add_argument(

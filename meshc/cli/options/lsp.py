@@ -9,7 +9,8 @@ HELP = "start the language server"
 DESCRIPTION = (
     "Start the language server, which uses the Language Server Protocol on standard input and "
     "output. Editors run this command automatically. It needs no settings, and finds the project "
-    "of each file regardless of the working directory."
+    "of each file regardless of the working directory. It shows a doc comment as plain text if "
+    "that contains HTML, an image, or a link with a scheme other than http, https and mailto."
 )
 
 
