@@ -13,10 +13,19 @@ USAGE_ERROR = 2
 _UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 
 
+class _ParagraphFormatter(argparse.HelpFormatter):
+    """A formatter that wraps each paragraph of a description or an epilog separately."""
+
+    def _fill_text(self, text: str, width: int, indent: str) -> str:
+        fill = super()._fill_text
+        return "\n\n".join(fill(paragraph, width, indent) for paragraph in text.split("\n\n"))
+
+
 class Parser(argparse.ArgumentParser):
     """An argument parser that prints `error: …`, like the commands do, followed by the usage."""
 
     def __init__(self, **settings: Any) -> None:
+        settings.setdefault("formatter_class", _ParagraphFormatter)
         # An abbreviation could drop the unit of an option, as `--timeout` for `--timeout-ms`.
         super().__init__(allow_abbrev=False, **settings)
 

@@ -15,6 +15,7 @@ import pytest
 from meshc import __version__
 from meshc.cli import main, options
 from meshc.cli.arguments import execute
+from meshc.cli.parser import Parser
 from meshc.reporting.reporter import wants_colour
 from meshrt.system.decoding import ENCODING_ADVICE
 from tests.support import forking
@@ -56,6 +57,10 @@ def test_help_lists_every_command_in_one_group(capsys: pytest.CaptureFixture[str
     assert sorted(listed) == sorted(module.name for module in iter_modules(options.__path__))
     assert listed[:3] == ["init", "run", "test"]
     assert max(map(len, text.splitlines())) <= 80
+
+
+def test_help_keeps_the_paragraphs_of_an_epilog() -> None:
+    assert Parser(epilog="One\nline.\n\nAnother.").format_help().endswith("One line.\n\nAnother.\n")
 
 
 @pytest.mark.slow
