@@ -31,7 +31,6 @@ ONE_CLUSTER |= {ROOT / "docs/topics/local-clusters.md"}
 """The documents whose examples share a local cluster."""
 NEEDED = {
     "computing.md": ("numpy",),
-    "mesh-in-python.md": ("mypy",),
     "operating.md": ("prometheus_client",),
     "views.md": ("django", "psycopg"),
 }

@@ -40,7 +40,8 @@ def add_options(parser: Parser) -> None:
         "--project",
         metavar="PATH",
         type=non_empty_text,
-        help="the program that the cluster runs (default: the project of the current directory)",
+        help="the program that the cluster runs, which is compiled only for its types and needs "
+        "none of its settings or Python packages (default: the project of the current directory)",
     )
     parser.add_argument(
         "--connect",
@@ -73,7 +74,8 @@ def add_options(parser: Parser) -> None:
         "--wait",
         action="store_true",
         default=None,
-        help="for a workflow: wait for the run, and print its result",
+        help="for a workflow: wait for the run, and print its result instead of its id; the "
+        "timeout applies to the start, and again to the result",
     )
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 

@@ -83,7 +83,8 @@ class Step:
     def emit[T](self, stream: StreamHandle[T], value: T) -> None:
         """Append a value to a stream of the step's run, like `Workflow.emit`.
 
-        The call returns when the node has buffered the value.
+        The call returns when the node has buffered the value. In a worker, that takes a round trip
+        to the node, so a declaration with `:thread` is cheaper for many values.
 
         Raises:
             Mismatch: The value does not have the type of the stream.
