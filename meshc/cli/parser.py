@@ -62,7 +62,10 @@ def add_cookie(parser: Parser) -> None:
     """Add `--cookie` and `--cookie-file`, which `meshc.cli.node_client.cookie_source` reads."""
     cookie = parser.add_mutually_exclusive_group()
     cookie.add_argument(
-        "--cookie", metavar="TEXT", help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE)"
+        "--cookie",
+        metavar="TEXT",
+        help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE); other users of the machine can "
+        "read your command line, so prefer --cookie-file",
     )
     cookie.add_argument(
         "--cookie-file",
