@@ -34,14 +34,22 @@ lazy from meshrt.cluster.wire.connection import Connection
 lazy from meshrt.cluster.wire.transport import TlsConnection
 
 DEADLINE: Final = 10.0
-"""The maximum lifetime of an admin connection, in seconds."""
+"""The time in which a node must answer one query of `meshc cluster` or `meshc observe`.
+
+Limit (operating, seconds): The node closes the connection, and the query fails.
+"""
 
 MAX_NAMES: Final = 1000
 """The global names that `meshc cluster status` lists.
 
 Limit (clusters, names): The others are only counted.
 """
+
 _MAX_SESSIONS: Final = 1024
+"""The peers of a node that `meshc cluster status` lists.
+
+Limit (clusters, nodes): The others are left out.
+"""
 
 
 QUERY_HANDLERS: Final[dict[str, Callable[[str, int], Awaitable[str]]]] = per_run({})

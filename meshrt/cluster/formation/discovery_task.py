@@ -23,7 +23,12 @@ lazy from meshrt.cluster.wire.handshake import Rejection
 lazy from meshrt.cluster.wire.transport import TlsConnection
 
 MAX_DIALS = 64
-"""The maximum number of concurrent dials. Each one uses a socket."""
+"""The addresses of the discovery seed that a node dials at once.
+
+Limit (clusters, addresses): Further dials wait.
+
+Each dial uses a socket.
+"""
 PROOF_TIME = 2.0
 """The seconds that a peer has to authenticate after it claims a name.
 
@@ -36,7 +41,12 @@ MAX_EARLY_PAUSE = 1.0
 MAX_ISOLATED_PAUSE = 4.0
 """The maximum seconds between two lookups while the node has no peers, but may not be alone."""
 LOOKUP_TIME = 30.0
-"""The seconds that a lookup may take. A resolver waits 5 s for each query that gets no answer."""
+"""The time for one lookup of the discovery seed.
+
+Limit (clusters, seconds): The lookup fails, and the node repeats it later.
+
+A resolver waits 5 s for each query that gets no answer.
+"""
 STALE_JOIN_TIMEOUTS = 3
 """The number of join timeouts after the start in which an answer without this node may be stale.
 

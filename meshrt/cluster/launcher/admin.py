@@ -48,6 +48,11 @@ REPLY_SECONDS: Final = {HEALTH: _HEALTH_SECONDS, METRICS: _METRICS_SECONDS}
 """The time for which a response waits for the nodes."""
 
 _MAX_HEAD: Final = 8192
+"""The size of the request line and the headers of a request to the launcher's admin port.
+
+Limit (local clusters, bytes): The launcher responds with 431.
+"""
+
 _REQUEST_LINE: Final = re.compile(rb"([A-Z]+) ([^ ?]+)(?:\?[^ ]*)? HTTP/1\.[01]\r?\n")
 _HOST_FIELD: Final = re.compile(r"\nhost:(.*)", re.IGNORECASE)
 _KINDS: Final = {b"/readyz": HEALTH, b"/metrics": METRICS}

@@ -6,10 +6,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 STABLE_SECONDS = 10.0
-"""The start-up period of a node.
+"""The time for which a node must run to become stable.
 
-Limit (local clusters, seconds): The node counts as stable, so its restart delay and its count of
-failures are reset.
+Limit (local clusters, seconds): Its restart delay and its count of failures are reset.
 """
 MAX_RESTARTS = 5
 """The restarts in a row of a node that does not become stable.

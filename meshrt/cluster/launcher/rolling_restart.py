@@ -23,9 +23,9 @@ Limit (local clusters, seconds): The launcher replaces no further node.
 """
 
 CANARY_SECONDS: Final = 10.0
-"""The time for which the first new node of a rolling restart is on trial.
+"""The time for which the first new node of a rolling restart must run without failing.
 
-Limit (local clusters, seconds): The launcher goes on to replace the second node.
+Limit (local clusters, seconds): The launcher replaces the second node, once the first is ready.
 """
 
 

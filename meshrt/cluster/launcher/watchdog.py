@@ -13,6 +13,7 @@ START_FACTOR = 10
 """The time for which a starting node may block, as in a large Python import.
 
 Limit (local clusters, times the watchdog timeout): The launcher kills and restarts the node.
+`MESH_WATCHDOG_MS` sets that timeout.
 """
 
 

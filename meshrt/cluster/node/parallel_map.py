@@ -30,7 +30,7 @@ from meshrt.values.collections.list import List
 lazy from meshrt.cluster.state.session import Session
 
 _MAX_RUNS: Final = 3
-"""The runs of an item of `Node.map` whose nodes are lost.
+"""The times that an item of `Node.map` runs if it loses its node each time.
 
 Limit (clusters, runs): The result of the item is `Err("noconnection")`.
 

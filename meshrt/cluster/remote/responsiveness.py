@@ -13,21 +13,23 @@ from meshrt.cluster.wire.messages import Ping
 lazy from meshrt.cluster.wire.connection import Connection
 
 PING_TIMEOUT: Final = 1.0
-"""The time for which a publisher waits for a node that does not answer a ping.
+"""The wait of a publisher to a group for a node that has a full queue and does not answer a ping.
 
-Limit (clusters, seconds): The publisher continues, and its messages stay queued for that node.
+Limit (clusters, seconds): The node counts as unresponsive. The publisher continues, and its
+messages stay queued.
 """
 
 MAX_BACKLOG: Final = 128 << 20
-"""The data that is queued for an unresponsive node.
+"""The data that publishers to groups can queue for an unresponsive node.
 
-Limit (clusters, bytes): Publishers wait until that node answers or is disconnected. Any node is
-disconnected at twice this size.
+Limit (clusters, bytes): Publishers wait until that node answers or is disconnected. At twice this
+size, a publication also disconnects a responsive node.
 """
 MAX_SILENCE: Final = 10.0
-"""The silence of an unresponsive node whose queue is over its limit.
+"""The longest wait of a publisher to a group for one slow or unresponsive node.
 
-Limit (clusters, seconds): The node is disconnected, and misses the queued messages.
+Limit (clusters, seconds): An unresponsive node is disconnected, and misses the queued messages.
+Publishers stop waiting for a slow node until it has caught up.
 """
 
 CHECK_INTERVAL: Final = 0.1

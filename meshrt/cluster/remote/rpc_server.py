@@ -53,7 +53,14 @@ if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_function
 
 DRAIN_SHARE: Final = 0.8
-"""The part of the shutdown timeout in which work can finish. The later steps need the rest."""
+"""The time in which a stopping node moves its sharded keys, and finishes the functions of
+`Node.call` and `Node.map`.
+
+Limit (clusters, of the shutdown timeout): The functions are stopped, and keys that have not moved
+lose their state. `MESH_SHUTDOWN_TIMEOUT_MS` sets that timeout.
+
+The later steps of the shutdown need the rest.
+"""
 
 
 class OpenCall(Protocol):

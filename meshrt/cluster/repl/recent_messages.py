@@ -24,7 +24,12 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.printer import format_value
 
 _RECORDING_SECONDS: Final = 10.0  # Recording stops this many seconds after the last request.
+
 _MAX_TEXT_LENGTH: Final = 1000
+"""The length of a process's message in `meshc observe`.
+
+Limit (operating, characters): The message is truncated.
+"""
 
 _queried_at: dict[Process, float] = per_run({})
 

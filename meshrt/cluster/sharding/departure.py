@@ -42,7 +42,7 @@ HURRY_SHARE: Final = 0.6
 """The time for which a handler can delay the move of its key from a stopping node.
 
 Limit (sharded services, of the shutdown timeout): The node interrupts the handler, which counts as
-a panic.
+a panic. `MESH_SHUTDOWN_TIMEOUT_MS` sets that timeout.
 """
 
 # The part of the shutdown timeout after which an unfinished round counts as stalled.

@@ -29,7 +29,7 @@ MAX_IDS: Final = 1000
 """The newest ids that a key remembers at any age.
 
 Limit (sharded services, ids): A request with a forgotten id runs again. A key also keeps at least
-this many calls with an id open after their callers have left.
+this many unanswered calls with an id after their callers have stopped waiting.
 """
 
 YOUNG_SECONDS: Final = 300
@@ -42,8 +42,8 @@ This must exceed the 120 seconds for which `post` in `watch.js` retries.
 """
 
 MAX_BYTES: Final = 8 << 20
-"""The ids of one key. Each counts its length plus 42 bytes, or plus at least 82 if the arguments
-have optional fields.
+"""The total size of the ids that one key remembers. Each counts its length plus 42 bytes, or plus
+at least 82 if the arguments have optional fields.
 
 Limit (sharded services, bytes): The key refuses new ids until old ones expire. That allows 107,000
 UUIDs, or 350 requests per second.
@@ -53,10 +53,11 @@ A full table of UUIDs takes 22 MB of memory, and one of shorter ids up to 32 MB.
 """
 
 REPLY_BYTES: Final = 1 << 20
-"""The size of a reply that a key keeps for an id, and the total of those that it keeps at any age.
+"""The total size of the newest replies that a key keeps for its ids at any age, and the size of any
+one reply.
 
-Limit (sharded services, bytes): Further recent replies use the room that the ids leave. Without its
-reply, a repeated call fails, and does not run.
+Limit (sharded services, bytes): For five minutes, the key keeps further replies in the room that
+its ids leave. If a reply is not kept, a repeated call fails, and does not run.
 
 A key whose table is larger does not become dormant.
 """

@@ -25,10 +25,10 @@ from meshrt.process.core.reason import NORMAL
 from meshrt.process.core.scheduler import scheduler
 
 UNCHANGED_PERIOD: Final = 60.0
-"""The time for which an unchanged key runs without a request.
+"""The time without a request for a key that has never had a new state, a timer or an `id:`.
 
-Limit (sharded services, seconds): The key stops within the same time again. Its next request runs
-`init`.
+Limit (sharded services, seconds): The key stops before twice this time has passed, unless the
+program could notice. Its next request runs `init`.
 
 This is the period of the sweep.
 """

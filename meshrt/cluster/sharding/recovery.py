@@ -15,10 +15,9 @@ its queued requests.
 """
 
 _MAX_DELAY: Final = 5.0
-"""The delay before `resume` runs again after repeated failures.
+"""The delay before `resume` runs again after repeated failures, which doubles from 100 ms.
 
-Limit (sharded services, seconds): The delay doubles from 100 ms up to this value. Ten seconds
-without a failure reset it.
+Limit (sharded services, seconds): The delay stops growing. Ten seconds without a failure reset it.
 """
 
 # The first delay, and the time without a failure that resets it, in seconds.

@@ -40,15 +40,18 @@ Limit (sharded services, seconds): The node takes no keys, and never becomes rea
 """
 
 _STATES: Final = 8
-"""The states of each service that each peer copies to a new node for a test.
+"""The states of each service that each peer copies to a new node, which tests whether it can read
+them. Copying stops after 1 MiB.
 
 Limit (sharded services, states): The node tests other states only when their keys move to it.
 """
 
 _SEARCHED_KEYS: Final = 100_000
-"""The keys in which a peer looks for each kind of timer and subscription, to test a new node.
+"""The keys that a peer searches for examples of timers and subscriptions, which a new node tests
+too.
 
-Limit (sharded services, keys): The node tests other kinds only when their keys move to it.
+Limit (sharded services, keys): The node tests other timers and subscriptions only when their keys
+move to it.
 
 The search blocks the peer.
 """

@@ -23,7 +23,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 
 MAX_OLD_BYTES: Final = 16 << 20
-"""The memory for the older ids of deleted keys, for each service on a node.
+"""The memory for the ids of deleted keys after their first five minutes, for each service on a
+node.
 
 Limit (sharded services, bytes): The node forgets the oldest ones, and a repeated request then runs
 again.

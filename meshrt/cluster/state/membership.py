@@ -44,7 +44,12 @@ MAX_PEERS = 1024
 Limit (clusters, nodes): The new node does not learn of the others from this node.
 """
 MAX_DIALS = 128
-"""The maximum number of concurrent dials. Each uses a socket, and file descriptors are limited."""
+"""The known peers that a node dials at once.
+
+Limit (clusters, nodes): Further dials wait.
+
+Each dial uses a socket, and file descriptors are limited.
+"""
 FIRST_PAUSE = 0.5
 MAX_PAUSE = 60.0
 MAX_STATIC_PAUSE = 5.0

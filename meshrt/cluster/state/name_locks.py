@@ -5,12 +5,12 @@ queued until the lock is free. Attempts beyond the size limits are denied and re
 """
 
 MAX_LOCKS = 65_536
-"""The registrations of global names that are in progress at once.
+"""The different global names that are being registered at once in a cluster.
 
 Limit (clusters, registrations): A further registration is retried until it times out.
 """
 MAX_WAITING = 4096
-"""The registrations that wait for the same global name.
+"""The concurrent attempts to register one global name.
 
 Limit (clusters, registrations): A further registration is retried until it times out.
 """

@@ -151,8 +151,14 @@ key is an unknown field even if the struct now has a field of that name with ano
 belongs to a run, because the next run may use another store.
 """
 
-# An item takes at least one byte, so a full frame of small messages is within this limit.
 _MAX_PLAIN_ITEMS: Final = 65_536
+"""The array items in one protocol message from a client with a token. Its encoded arguments count
+as one.
+
+Limit (clients, items): The node closes the connection.
+
+An item takes at least one byte, so a full frame of small messages is within this limit.
+"""
 
 Encoded = bytes | memoryview
 """Serialized data. Only long data is a view."""

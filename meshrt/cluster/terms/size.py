@@ -14,7 +14,13 @@ MAX_VALUE_BYTES: Final = (16 << 20) + (64 << 10)
 """The size of the largest HTTP body, with room for its encoding and for other arguments."""
 
 MAX_ELEMENTS: Final = 1 << 20
-"""The number of items, keys, fields and tags at all levels. A string or bytes counts as one."""
+"""The items, map keys, fields and tags at all levels of a run's arguments, a signal or a result. A
+`String` or `Bytes` counts as one.
+
+Limit (workflows, elements): Arguments and signals panic the caller, and a result blocks the run.
+
+It also limits the arguments from a client with a token.
+"""
 
 
 def excess(data: bytes) -> str:

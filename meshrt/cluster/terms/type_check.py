@@ -50,19 +50,20 @@ _PAYLOADS: Final = {("Option", "Some"): (0,), ("Result", "Ok"): (0,), ("Result",
 _WORD: Final = re.compile(r"[(),<>]|[^(),<> ]+")
 
 _MAX_TYPE_LENGTH: Final = 16_384
-"""The signature of a handler or a workflow that a client with a token calls.
+"""The length of the signature of a handler or a workflow that a client with a token calls.
 
-Limit (clients, characters): The node refuses the call.
+Limit (clients, characters): The node refuses the call. For an entity, the limit also applies to a
+client with the cookie.
 """
 
 _MAX_TYPE_DEPTH: Final = 100
-"""The nesting of the types in a call from a client with a token.
+"""The nesting of the types in the signature that a client with a token calls.
 
-Limit (clients, levels): The node refuses the call.
+Limit (clients, levels): The call raises `PermissionDenied`.
 """
 
 _MAX_DEPTH: Final = 500
-"""The nesting of an argument from a client with a token.
+"""The nesting of the values in an argument from a client with a token.
 
 Limit (clients, levels): The call raises `PermissionDenied`.
 

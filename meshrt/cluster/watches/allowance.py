@@ -41,7 +41,7 @@ UNMEASURED: Final = 4 * MAX_VALUE
 """The charge for a value that has not arrived yet. It is that of the longest string."""
 
 MAX_TOKEN_ROSTER: Final = MAX_ROSTER // 2
-"""The presence of one token name in one watch of one key, through one node.
+"""The size of one token name's `as:` values for one watch of one key, through one node.
 
 Limit (clients, bytes): The subscription raises `CallUnavailable`.
 

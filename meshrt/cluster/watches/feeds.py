@@ -54,10 +54,10 @@ _FIRST_DELAY: Final = 10
 _LOGGED_DELAY: Final = 1000
 
 _MAX_DELAY: Final = 5000
-"""The delay between a subscription's attempts to reach its key.
+"""The delay between a subscription's attempts to reach its key, which doubles from 10 ms.
 
-Limit (watches, milliseconds): The delay doubles from 10 ms up to this value. The node logs a
-warning from one second on, and keeps trying.
+Limit (watches, milliseconds): The delay stops growing, and the attempts continue. The node logs a
+warning once the delay reaches a second.
 """
 
 # The number of watchers that enter the run queue together.

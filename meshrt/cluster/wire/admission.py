@@ -24,12 +24,13 @@ from typing import Final
 MAX_PENDING_HANDSHAKES: Final = 64
 """The connections to a node that have not authenticated yet.
 
-Limit (clusters, connections): The node closes a connection of the network that has the most.
+Limit (clusters, connections): The node closes one of them, from the IP network that has the most.
 """
 HANDSHAKES_PER_SECOND: Final = 100
-"""The TLS handshakes from one address that do not authenticate.
+"""The TLS handshakes from one address that do not authenticate. A burst can have three times as
+many.
 
-Limit (clusters, per second): Further connections from that address are not served.
+Limit (clusters, per second): The node closes further connections from that address.
 
 This is the sustained rate.
 """

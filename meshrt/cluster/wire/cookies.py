@@ -20,9 +20,9 @@ from meshrt.system.decoding import ENCODING_ADVICE, decode_text
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, TMPDIR, TOKEN, TOKEN_FILE
 
 MAX_BYTES = 4096
-"""The size of a cookie file.
+"""The size of a cookie file or a token file.
 
-Limit (clusters, bytes): The file is rejected.
+Limit (clusters, bytes): The file is rejected. `meshc token` fails if a token's grants do not fit.
 """
 
 MIN_LENGTH = 16

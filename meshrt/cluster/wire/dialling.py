@@ -49,7 +49,8 @@ from meshrt.system.forking import close_on_fork
 from meshrt.system.tracebacks import drop_tracebacks
 
 HANDSHAKE_DEADLINE: Final = 10.0
-"""The time for a handshake. A node that has answered gets four times as long.
+"""The time for the handshake of a connection to a node. Between two nodes, it is four times as long
+once the peer has answered.
 
 Limit (clusters, seconds): The connection is closed.
 """

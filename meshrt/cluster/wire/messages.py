@@ -49,7 +49,8 @@ longer.
 """
 
 MAX_TOKEN_MESSAGE = 17 * 1024 * 1024
-"""One request of a client with a token. Its arguments may take 16 MiB.
+"""The encoded size of one request of a client with a token. Its arguments may take 16 MiB, and have
+the same limit on elements as those of a workflow.
 
 Limit (clients, bytes): The call is refused, and has no effect.
 """

@@ -15,7 +15,14 @@ from meshrt.system import log
 from meshrt.system.terminal import safe_line
 
 PREFIX: Final = "mesh node: "
+
 BURST: Final = 20
+"""The log lines in one burst about a node's connections and peers.
+
+Limit (operating, lines): The node logs one further line every 5 s, and counts the others. It logs
+an identical line once a minute.
+"""
+
 SECONDS_PER_LINE: Final = 5.0
 SECONDS_BETWEEN_EQUAL: Final = 60.0
 _LONGEST: Final = 300

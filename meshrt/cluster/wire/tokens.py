@@ -21,7 +21,13 @@ from meshrt.cluster.wire.cookies import MAX_BYTES, weakness
 
 PREFIX: Final = "mesh_token_"
 
-NAME: Final = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")
+_MAX_NAME_LENGTH: Final = 64
+"""The length of a token's name.
+
+Limit (clients, characters): `meshc token` rejects the `--name`.
+"""
+
+NAME: Final = re.compile(rf"[A-Za-z0-9][A-Za-z0-9_.-]{{0,{_MAX_NAME_LENGTH - 1}}}")
 """The form of a token's name."""
 
 # The labels of the handshake and of reauthentication differ from this one in their sixth byte.

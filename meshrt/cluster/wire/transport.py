@@ -40,7 +40,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.sockets.busy_polling import Polling
 
 HIGH_WATER: Final = 1024 * 1024
-"""The data that is queued for another node.
+"""The data that is queued for another node before its queue counts as full.
 
 Limit (clusters, bytes): A process that sends or publishes to that node blocks until the queue
 drains.

@@ -31,8 +31,12 @@ lazy from meshrt.process.core.process import Process
 # The total length of the call schemas and conflicts at which the cache of a build is cleared.
 _MAX_CACHED: Final = 16 << 20
 
-# The seconds for reading the recorded builds.
 _READ_TIMEOUT: Final = 5.0
+"""The wait for the store when a node checks a token's arguments for the optional fields of other
+builds.
+
+Limit (clients, seconds): The call raises `CallUnavailable`.
+"""
 
 
 class _Build:

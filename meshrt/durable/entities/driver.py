@@ -61,10 +61,24 @@ _EXPIRY_INTERVAL: Final = 0.01
 _DIAL_INTERVAL: Final = 1.0
 _LOG_INTERVAL: Final = 60.0
 
-# Timeouts in seconds. The first two fit into the time that shutdown allows for finishing requests.
 _HOOKS_TIMEOUT: Final = 3.0
+"""The wait of a stopping node for the bodies of its leases to stop, with their Python calls and SQL
+statements.
+
+Limit (entities, seconds): The shutdown continues.
+
+This and `_DRAIN_TIMEOUT` fit into the time that a shutdown allows for finishing requests.
+"""
+
+# The seconds for a handover, including the wait for the running turns.
 _DRAIN_TIMEOUT: Final = 6.0
+
 _EXIT_TIMEOUT: Final = 3.0
+"""The wait of a stopping node for the replies to its own calls of entities. A program that exits by
+itself also hands over its entities within this time.
+
+Limit (entities, seconds): The node stops without the replies. The calls may still take effect.
+"""
 
 _TURN_GRACE: Final = 5.0
 """The time for which a stopping node waits for its running turns.

@@ -37,7 +37,8 @@ from meshrt.process.observe.tracing.spans import (
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 MAX_HOPS: Final = 32
-"""The stored casts and timers in a row that one trace follows, and the attempts of each.
+"""The length of a chain of stored casts and timers that one trace follows, and the traced attempts
+of each.
 
 Limit (operating, messages): Further ones have no span in that trace.
 """
@@ -52,7 +53,13 @@ _HOPS: Final = re.compile(r"(?:^|,) *mesh=([0-9]{1,9}) *(?:,|$)")
 
 # The limits of a `tracestate`, beyond which a receiver discards all of it.
 _MAX_STATE_ENTRIES: Final = 32
+
 _MAX_STATE_LENGTH: Final = 512
+"""The length of a `tracestate` header.
+
+Limit (operating, characters): A received header is ignored. A stored cast or timer loses the last
+entries, and keeps at most 32.
+"""
 
 _HINT: Final = "trace "
 

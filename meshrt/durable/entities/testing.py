@@ -39,11 +39,21 @@ Limit (entities, rounds): The test panics.
 It limits both the stops of the clock and the commits with stored messages.
 """
 
-# A test may return while a step still waits, or while its casts repeat forever.
 _DRAIN_SECONDS: Final = 1.0
+"""The real time after a test in which its due casts and timers still run.
 
-# The seconds for which the clock waits for the keys at one stop. This is the limit of a turn too.
+Limit (entities, seconds): The test finishes, so their later failures go unnoticed.
+
+A test may return while a step still waits, or while its casts repeat forever.
+"""
+
 _KEY_SECONDS: Final = 60.0
+"""The real time for which `Entity.advance` waits for busy keys before it moves the clock again.
+
+Limit (sharded services, seconds): The test panics.
+
+This is the default limit of a turn too.
+"""
 
 
 def advance(me: Process, ms: int) -> Generator[Any, Any]:

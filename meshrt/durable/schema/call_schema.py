@@ -14,8 +14,13 @@ from meshrt.durable.schema.model import ANY_TEXT, Addresses, Endpoint, InvalidSc
 lazy from meshrt.durable.schema.comparison import differences
 lazy from meshrt.durable.schema.renames import as_annotation
 
-# The characters of a type's name in the source. A conflict repeats it for each use of the type.
 _MAX_NAME: Final = 255
+"""The length of the name of a type that a client's call uses.
+
+Limit (clients, characters): The node refuses the call.
+
+A conflict repeats the name for each use of the type.
+"""
 
 
 @dataclass(repr=False)

@@ -22,8 +22,12 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.values import List, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# The size of a full batch, which is due at once. The reader waits until the consumer has taken it.
 _MAX_ITEMS: Final = 1000
+"""The items in one list of `Iter.batch`.
+
+Limit (library, items): The list is ready before its time is over, and the source waits until the
+consumer takes it.
+"""
 
 _READER_STOPPED: Final = (
     "Iter.batch: the job that reads the source was stopped. It stops with the process or the step "

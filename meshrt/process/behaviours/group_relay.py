@@ -9,7 +9,8 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 
 MAX_PENDING: Final = 100_000
-"""The messages of a group that a node has not yet forwarded to a client or to Python code.
+"""The messages of one subscription to a group that wait on the node, before it forwards them to a
+client or to Python code.
 
 Limit (clients, messages): The node drops them, and the subscription reports a gap.
 """

@@ -28,7 +28,8 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 MAX_CONCURRENT: Final = 1000
 """The jobs of one `Job.map` that run at once.
 
-Limit (processes, jobs): The remaining items wait.
+Limit (processes, jobs): The next item starts when the job of the earliest outstanding item has
+finished.
 """
 
 _OWNER: Final = 0

@@ -20,7 +20,8 @@ from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.spawning import STOP_DEADLINES
 
 _SERVICE_TIMEOUT: Final = 5000
-"""The time for an unsupervised service to stop when the program shuts down.
+"""The time for an unsupervised service, or a sharded key with `terminate`, to stop when the program
+shuts down.
 
 Limit (processes, milliseconds): It is killed. Requests that are still queued after half of the time
 are dropped.

@@ -27,8 +27,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values.failure import Cause, Failure
 
 MAX_BACKLOG_BYTES: Final = 96 << 20
-"""The unhandled requests and publications of one token name on a node. Delayed casts, publications
-and requests to busy services may fill half of it.
+"""The size of one token name's unhandled requests and publications on a node. Delayed casts,
+publications and requests to busy services may fill half of it.
 
 Limit (clients, bytes): A request waits until its timeout, and then fails with `Overloaded`.
 """

@@ -36,8 +36,16 @@ _EXPLANATIONS: Final[dict[Cause, str]] = {
     "not_a_frame": "the process is a socket, which accepts only a `Frame`",
 }
 
-# Each source line has its own rate limit, so that a flood from one line does not hide the others.
 _SECONDS_PER_LINE: Final = 10.0
+"""The interval between two warnings about dropped messages, for each cause and each source line or
+service.
+
+Limit (processes, seconds): The next warning has the count of the messages that were dropped in
+between.
+
+The limits are separate, so that a flood from one line does not hide the others.
+"""
+
 _logged_at: Final[dict[tuple[str, Cause], float]] = per_run({})
 _suppressed: Final[Counter[tuple[str, Cause]]] = per_run(Counter())
 

@@ -34,8 +34,11 @@ _GRACE: Final = 0.02
 # The idle timeout after which workers exit, in seconds.
 _IDLE: Final = 60.0
 
-# Offloading is disabled after this many consecutive workers die without completing a batch.
 _MAX_FAILURES: Final = 3
+"""The OS processes for CPU-bound jobs that fail in a row without completing any work.
+
+Limit (processes, failures): All later jobs run in the main OS process.
+"""
 
 # The delay before workers are started again after a lack of file descriptors, in seconds.
 _RETRY: Final = 1.0

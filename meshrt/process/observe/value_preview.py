@@ -20,7 +20,10 @@ from meshrt.values.printer import Printer
 __mesh_preemptible__ = True
 
 LIMIT: Final = 1000
-"""The maximum number of characters of a preview, without the final `…`."""
+"""The length of a message, of arguments or of a state in a crash report.
+
+Limit (operating, characters): The text is truncated, and ends with `…`.
+"""
 
 UNAVAILABLE = sentinel("UNAVAILABLE")
 """A stand-in for a value that optimized code no longer holds in its ordinary form."""
@@ -32,19 +35,19 @@ Limit (operating, characters): The state is abbreviated.
 """
 
 _STRING_LIMIT: Final = 200
-"""The length of a string in such a state.
+"""The length of one string in `meshc observe --show-values`.
 
 Limit (operating, characters): The string is abbreviated.
 """
 
 _ITEM_LIMIT: Final = 10
-"""The items of a collection in such a state.
+"""The items of one collection in `meshc observe --show-values`.
 
 Limit (operating, items): The others are only counted.
 """
 
 _REORDER_LIMIT: Final = 10_000
-"""The size of a map or a set in such a state.
+"""The size of a map or a set whose first items `meshc observe --show-values` always shows.
 
 Limit (operating, items): The output may have only its count.
 

@@ -79,8 +79,12 @@ _RETRY = 0.00003
 # After a slow greenlet switch, the next signal is delayed by this multiple of its duration.
 _REST = 5
 
-# The seconds for which a `:here` call of `main` may delay the start of the shutdown.
 _ABORT_SECONDS = 1.0
+"""The time for which a `:here` call of `main` can delay the start of a shutdown.
+
+Limit (python, seconds): The Python code gets an exception, as it would after Ctrl-C in a Python
+program.
+"""
 
 # The maximum number of frames to inspect. An earlier signal has checked the deeper ones, and
 # walking a stack of 100,000 frames on every tick would leave no time to run.

@@ -41,7 +41,8 @@ _LINGER_BYTES: Final = 64 << 20
 _MAX_LINGER: Final = 60.0
 
 STALLED: Final = 60.0
-"""The time for which an HTTP client or a TCP peer may neither read its pending output nor upload.
+"""The time for which a client of an HTTP server, or a TCP peer, may neither read its pending output
+nor upload.
 
 Limit (web, seconds): Mesh resets the connection, and the output is lost.
 """

@@ -71,16 +71,16 @@ A character takes up to 4 bytes.
 """
 
 GRACE: Final = 5.0
-"""The time for which an owner that was spawned for a connection may run after reading its last
-socket's `Close`.
+"""The time for which the process that a server has spawned for a connection may run after it has
+read the `Close` of its last socket.
 
-Limit (web, seconds): The server stops the owner. A TCP client's owner has the same time to start a
-reply.
+Limit (web, seconds): The server stops the process. The owner of a socket from `Tcp.connect` has the
+same time to start a reply.
 """
 
 PATIENCE: Final = 60.0
-"""The time for which an owner may be inactive after the input has closed, while it has unread
-frames or can still reply.
+"""The time for which a socket's owner may be inactive after the peer has stopped sending, while the
+owner has unread frames or can still reply.
 
 Limit (tcp, seconds): The socket closes, and unread input is lost. This also applies to a WebSocket.
 

@@ -65,9 +65,10 @@ take as long again.
 _FIRST_PAUSE: Final = 0.02
 
 _MAX_PAUSE: Final = 1.0
-"""The pause after a client has failed to connect to all of its addresses.
+"""The pause after a client has failed to connect to all of its addresses, which doubles from 20 ms.
 
-Limit (clients, seconds): The pause doubles from 20 ms up to this value, with jitter.
+Limit (clients, seconds): The pause stops growing. Each pause is shortened by a random part of up to
+half.
 """
 
 # The shortest and the longest time between two checks of the timers, in seconds.

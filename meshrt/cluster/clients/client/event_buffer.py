@@ -11,7 +11,8 @@ from meshrt.process.behaviours.group_relay import TOO_SLOW
 from meshrt.values.panic import Panic
 
 CAPACITY: Final = 100_000
-"""The unread messages of a subscription to a group. In Python, `subscribe(capacity=…)` changes it.
+"""The unread messages of a client's subscription to a group. In Python, `subscribe(capacity=…)`
+changes it.
 
 Limit (clients, messages): Further messages are dropped. Python raises `MessagesMissed` at the gap,
 and a Mesh client logs a warning.

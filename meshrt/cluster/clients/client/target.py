@@ -48,7 +48,7 @@ from meshrt.system.settings import (
 )
 
 _DIAL_TIMEOUT: Final = 3.0
-"""One attempt of a client to connect to a node.
+"""The time for one attempt of a client to connect to a node.
 
 Limit (clients, seconds): The client tries its next address. It never stops trying, but each request
 fails at its own timeout.

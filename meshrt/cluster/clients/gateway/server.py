@@ -77,7 +77,7 @@ Their buffers are not charged to the token's budget.
 """
 
 MAX_TOKEN_SCHEMA: Final = 256 << 10
-"""The description of all types that one call of a client with a token uses.
+"""The size of the type definitions that a client with a token sends to describe one call.
 
 Limit (clients, bytes): The call raises `PermissionDenied`.
 
@@ -85,7 +85,7 @@ The comparison of this call schema blocks the node.
 """
 
 SILENCE_TIMEOUT: Final = 60.0
-"""The time for which a client sends nothing, or finds no room for its requests on a node.
+"""The time for which a client sends nothing, or for which its requests wait for the node's memory.
 
 Limit (clients, seconds): The node closes the connection.
 

@@ -59,7 +59,7 @@ lazy from meshrt.cluster.wire.type_versions import difference
 Steps = Generator[Any, Any, Any]
 
 MAX_UNREAD_EVENTS: Final = 8 << 20
-"""The data that a node has queued for a client with subscriptions to groups.
+"""The unsent data on a node's connection to a client that subscribes to groups.
 
 Limit (clients, bytes): The node drops further messages of these groups, and reports a gap.
 """

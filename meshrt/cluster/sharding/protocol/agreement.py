@@ -31,7 +31,7 @@ KEYS_PER_STEP: Final = 1000
 """The largest number of keys that one change of a level should move. Their calls wait for it."""
 
 TAKEOVER_DELAY: Final = 2.0
-"""The time in which a lost host can reconnect.
+"""The time in which a lost node can reconnect before others take over its keys.
 
 Limit (sharded services, seconds): Its keys can start from `init` on other nodes. They can start
 earlier if an attempt to reconnect fails.

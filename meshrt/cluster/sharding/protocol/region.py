@@ -24,12 +24,12 @@ from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Slot, Snap
 from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, Cause, Failure
 
 MAX_WAITING: Final = 100_000
-"""The requests and messages that wait on a node for the moves of one service, or in one blocked
-key.
+"""The requests and messages that wait on a node for the moves of one service, or for one key whose
+state this build cannot read.
 
-Limit (sharded services, messages): In a move, calls fail with `Overloaded`, and a key with so many
-misses publications. A blocked key drops casts and messages, and uses its `Process.limit` if it has
-one.
+Limit (sharded services, messages): During a move, further calls fail with `Overloaded`, and a key
+with this many waiting messages misses publications. A key with an unreadable state drops further
+casts and messages, and its `Process.limit` replaces this limit.
 
 The count is that of one slot, or that of all closed shards.
 """

@@ -22,8 +22,12 @@ from meshrt.durable.store.tables import SqlStore
 NO_ARGUMENTS: Final = b"\x90"
 """The serialized empty tuple."""
 
-# The seconds for which a change waits for a message that another transaction has locked.
 _LOCK_TIMEOUT: Final = 5.0
+"""The wait of `meshc entities retry` or `discard` for a message that another transaction has
+locked.
+
+Limit (entities, seconds): The command fails. Run it again.
+"""
 
 
 async def scan(store: SqlStore, criteria: MessageFilter) -> AsyncGenerator[list[Match]]:

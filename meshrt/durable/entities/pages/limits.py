@@ -15,7 +15,8 @@ The size includes the pages. A rewrite of all of them must fit into one commit.
 """
 
 MAX_PART: Final = 1 << 20
-"""The size of one item, key or string of a state, of the rest of the state, and of a view's row.
+"""The size of one item, map key or string in a state, of a state without its large collections, or
+of a view's row.
 
 Limit (entities, bytes): The turn fails with `Crashed`. The large collections inside a value do not
 count, except in a map's key or a set's member.

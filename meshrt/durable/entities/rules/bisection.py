@@ -19,6 +19,12 @@ _MAX_DELAY: Final = 1.0
 _MAX_POSTPONEMENT: Final = 30.0
 
 _MIN_ATTEMPTS: Final = 3
+"""The attempts to commit the turns of an entity that the store rejects, as when another session
+locks its row. They continue for at least `MESH_LEASE_MS`.
+
+Limit (entities, attempts): The turns fail. Stored casts and timers keep waiting if a lock or a full
+disk is the cause.
+"""
 
 
 class Bisection:

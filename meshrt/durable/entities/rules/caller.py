@@ -36,10 +36,10 @@ from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
 
 MAX_LOST_OWNERS: Final = 2
-"""The nodes that can fail while they handle one call.
+"""The nodes that one call is sent to if each of them fails while it has the call.
 
-Limit (entities, nodes): The call fails with `Timeout` when the last of them fails, because it may
-be the cause.
+Limit (entities, nodes): The call fails with `Timeout`, because it may be the cause of these
+failures.
 """
 
 # The seconds after which twice as many calls are sent again at once, because they may be slow.

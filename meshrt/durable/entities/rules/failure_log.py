@@ -8,9 +8,10 @@ from meshrt.durable.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
 LINES: Final = 10
-"""The log lines about failed casts and timers, for each entity type and minute.
+"""The log lines in a minute about the failed casts and timers of one entity type. Fills of views
+and each kind of failure of a workflow have the same limit.
 
-Limit (entities, lines): Further lines are left out. `meshc entities failed` lists all failed
+Limit (entities, lines): Further lines are only counted. `meshc entities failed` lists all failed
 messages.
 """
 

@@ -22,8 +22,12 @@ from meshrt.durable.entities.rules.client_floors import ClientFloors
 from meshrt.durable.entities.rules.settings import Settings
 from meshrt.durable.store.interface import Claim, Member, MembershipSnapshot, Version
 
-# The seconds after its announcement of a pause in which a connected member is not evicted.
 _LONGEST_PAUSE: Final = 60.0
+"""The time for which a connected node may pause for a full garbage collection, which it announces
+to the others.
+
+Limit (entities, seconds): The other nodes evict it, and take over its entities.
+"""
 
 
 class Membership:

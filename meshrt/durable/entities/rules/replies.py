@@ -24,13 +24,13 @@ from meshrt.durable.entities.rules.protocol import REPLY_LIFETIME, Request
 _pack: Final = msgpack.Packer().pack
 
 MAX_RETAINED_BYTES: Final = 16 << 20
-"""The replies of one entity that are in flight to one node or client.
+"""The size of one entity's replies whose receipt one calling node or client has not confirmed yet.
 
-Limit (entities, bytes): A further call from there fails with `Overloaded`.
+Limit (entities, bytes): A further call from that node or client fails with `Overloaded`.
 """
 
 MAX_CLIENT_BYTES: Final = 4 << 20
-"""The replies that one entity keeps for the automatic retries of clients.
+"""The size of the replies that one entity keeps for the automatic retries of all clients together.
 
 Limit (entities, bytes): The oldest replies are dropped. A retry of such a call fails, and does not
 run again.

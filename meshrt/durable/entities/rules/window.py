@@ -17,7 +17,8 @@ from typing import Final, NamedTuple
 from meshrt.durable.entities.rules.protocol import CallFields
 
 WINDOW: Final = 16 << 20
-"""The arguments of 1 KiB or more that are in flight between two nodes, for each class of sizes.
+"""The total size of one node's unanswered requests with arguments of 1 KiB or more to another node.
+Requests of very different sizes count separately.
 
 Limit (entities, bytes): Further requests wait on the calling node, until their timeout. One entity
 can use half of this size.

@@ -53,7 +53,10 @@ CHECKS: Final[dict[str, Check]] = {
 """The checks by name. The first needs a database without tables, and creates them."""
 
 TIMEOUT: Final = 300.0
-"""The seconds that a check may take."""
+"""The duration of one check of `meshc store check`.
+
+Limit (store, seconds): The check fails.
+"""
 
 
 def scratch_for(setting: str) -> Scratch:

@@ -36,7 +36,8 @@ from meshrt.sql.postgres.failover import (
 from meshrt.system.forking import close_on_fork
 
 _CONNECT_TIMEOUT: Final = 10.0
-"""The time for connecting to PostgreSQL, with 2 seconds for each address by default.
+"""The time for connecting to the store's database server, with 2 seconds for each address by
+default.
 
 Limit (store, seconds): The node tries again, while calls wait.
 """

@@ -32,7 +32,7 @@ HEADER = 8
 """The size of the little-endian length prefix, in bytes."""
 
 _LOCK_TIMEOUT = 2.0
-"""The wait for SQLite's write lock.
+"""The wait of a node, `meshc entities` or `meshc workflows` for SQLite's write lock.
 
 Limit (store, seconds): A node tries again, while calls wait. A command fails.
 """

@@ -17,8 +17,13 @@ from meshrt.durable.store.sqlite.database import connect, failure_of
 from meshrt.durable.store.sqlite.store import FIND_TABLES, SqliteStore, creation, translate
 from meshrt.durable.store.statements import Row
 
-# The seconds for which the transaction waits for a lock, and the size of its cache in KiB.
 _LOCK_TIMEOUT: Final = 5.0
+"""The wait of `meshc store` for a lock on SQLite.
+
+Limit (store, seconds): The command fails.
+"""
+
+# The size of the transaction's cache in KiB.
 _CACHE_SIZE: Final = 16 << 10
 
 

@@ -53,7 +53,7 @@ those that it cannot replay.
 _MAX_CHARGE: Final = 1.0
 
 _TIMEOUT: Final = 10.0
-"""The replay of one run, when a new build starts.
+"""The duration of the replay of one run, when a new build starts.
 
 Limit (workflows, seconds): The replay is stopped, and counts as failed.
 """

@@ -58,21 +58,36 @@ Deserializing a large value would stall the node.
 # The same for the `Err` of a failed run, of which a list has hundreds.
 _MAX_ERR: Final = 1024
 
-# The number of unread signals whose values a reply has.
 _MAX_SIGNALS: Final = 20
+"""The unread signals of a run whose values the dashboard shows.
 
-# The number of keys that a reply has for each step with `per:`.
+Limit (operating, signals): The others are only counted.
+"""
+
 _MAX_KEYS: Final = 5
+"""The `per:` values of one step that the dashboard lists.
 
-# The characters of all tracebacks in one reply.
+Limit (operating, values): The others are left out.
+"""
+
 _MAX_TRACEBACKS: Final = 100_000
+"""The total length of the tracebacks on one page of the dashboard's timeline of a run.
+
+Limit (operating, characters): The earliest ones are omitted. `meshc workflows show` prints them.
+"""
 
 # The seconds that a query may take, including its wait for the earlier ones.
 _TIMEOUT: Final = 30.0
 
-# The seconds that a change may take, which is less than the lifetime of an admin connection, and
-# the part of them for which it waits for the run's owner.
 _CHANGE_TIMEOUT: Final = 8.0
+"""The wait for the store when the dashboard resumes or cancels a run, or pauses a queue.
+
+Limit (operating, seconds): The dashboard reports an error, but the change may have been stored.
+
+This is less than the lifetime of an admin connection.
+"""
+
+# The seconds of that time for which a change waits for the run's owner.
 _OUTCOME_TIMEOUT: Final = 3.0
 
 _lock: Final[RunLocal[trio.Lock]] = RunLocal()

@@ -100,9 +100,10 @@ from meshrt.values.structs.workflows import Run, Stream
 # The backoff before the first retry, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 600_000
-"""The delay before the retry of a step, unless `Workflow.retry` sets `delay:`.
+"""The delay before the retry of a step, which doubles from 1 second, unless `Workflow.retry` sets
+`delay:`.
 
-Limit (workflows, milliseconds): The delay stops doubling. Each delay is shortened by a random part
+Limit (workflows, milliseconds): The delay stops growing. Each delay is shortened by a random part
 of up to half.
 """
 
@@ -110,7 +111,7 @@ of up to half.
 _BUFFER_SIZE: Final = 8192
 
 _MAX_ERROR: Final = 2000
-"""The stored error of a step or a run.
+"""The length of the stored error of a step or a run.
 
 Limit (workflows, characters): The text is truncated.
 """

@@ -26,9 +26,14 @@ _PATIENCE: Final = 600.0
 Limit (workflows, seconds): The run is blocked. Until then, the retry waits for the call to return.
 """
 
-# A step without a thread is not blamed for a stall if another step had one. This limit remains,
-# because it can also stall its node with a `:here` call, or through another process.
 _MAX_EXCUSED_STALLS: Final = 16
+"""The attempts of a step without a Python thread in which a stall of its node can be blamed on
+another step's thread.
+
+Limit (workflows, attempts): Each further stall counts as a crash of the run.
+
+Such a step can also stall its node, with a `:here` call or through another process.
+"""
 
 # The shortest and the longest postponement, in seconds.
 _MIN_DELAY: Final = 1.0

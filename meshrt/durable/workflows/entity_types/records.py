@@ -83,9 +83,14 @@ __mesh_preload__ = ("meshrt.durable.workflows.admin.dashboard",)
 
 _TIMER: Final = "wake"
 
-# A stored request may overtake the start of its run, so it is retried for about a minute. Any later
-# run with that id is unrelated.
 _MAX_EARLY_ATTEMPTS: Final = 7
+"""The attempts to deliver a stored request, such as a signal from an entity's handler, to a run
+that does not exist. They take about a minute.
+
+Limit (workflows, attempts): The request is set aside, and `meshc entities failed` lists it.
+
+A stored request may overtake the start of its run. Any later run with that id is unrelated.
+"""
 
 # The characters of the list of unread signals in a line of the log.
 _MAX_LISTING: Final = 500

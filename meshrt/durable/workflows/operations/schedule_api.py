@@ -50,7 +50,7 @@ lazy from meshrt.cluster.wire.messages import ClientRequest
 Later = Generator[Any, Any, Any]
 
 _MAX_LIMIT: Final = 500
-"""A page of `Workflow.schedules`.
+"""The schedules that one call of `Workflow.schedules` can request.
 
 Limit (queues, schedules): The call panics.
 

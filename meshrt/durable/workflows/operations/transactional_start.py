@@ -53,8 +53,14 @@ from meshrt.python.steps.databases import (
 from meshrt.system import log
 from meshrt.system.loading.loader import package_name
 
-# The seconds for which a client waits for the cluster, while the caller's transaction is open.
 _TIMEOUT: Final = 2.0
+"""The wait for the cluster when a client starts a run in its own transaction, and checks that both
+use the same store.
+
+Limit (workflows, seconds): The client logs a warning, and starts the run without that check.
+
+The caller's transaction is open during this wait.
+"""
 
 # The seconds after which the cluster is asked again. Its store can move while a client runs.
 _REFRESH: Final = 10.0

@@ -19,14 +19,15 @@ from meshrt.durable.schema.versions import PatchHistory, is_among, result_type_o
 from meshrt.values.panic import Panic
 
 MAX_VALUE: Final = MAX_VALUE_BYTES
-"""The serialized arguments of a run, a signal, or the result of a step or a run.
+"""The serialized size of the arguments of a run, a signal, or the result of a step or a run. It is
+16 MiB, with room for the encoding.
 
-Limit (workflows, bytes): Arguments and signals panic the caller, and a result blocks the run. The
-limit on the elements of a message between nodes applies too, and distributed SQL allows less.
+Limit (workflows, bytes): Arguments and signals panic the caller, and a result blocks the run.
+Distributed SQL allows less.
 """
 
 MAX_SMALL_VALUE: Final = 1_024_000
-"""A serialized value of a stream, or the arguments of a named schedule.
+"""The serialized size of a stream's value, or of the arguments of a named schedule.
 
 Limit (streams, bytes): The caller panics.
 

@@ -98,15 +98,19 @@ REUSED_CHILD_ID: Final = (
 
 
 _MAX_NAMES_SIZE: Final = 60_000
-"""The names and types of a run's unread signals, together.
+"""The total length of the distinct names and types of an unfinished run's unread signals.
 
 Limit (workflows, characters): A signal with a further name is refused, and its sender panics.
 
 A page of watchers has the same size.
 """
 
-# The bytes that the names of unread signals may take in a finished run.
 _MAX_FINAL_NAMES_SIZE: Final = 8000
+"""The total size of the distinct names and types of a finished run's unread signals.
+
+Limit (workflows, bytes): Signals with further names are counted, but `meshc workflows show` does
+not have their values.
+"""
 
 _MAX_LATE_SIGNALS: Final = 100
 """The unread signals of a finished run.
@@ -128,7 +132,8 @@ _MAX_INLINE_RESULT: Final = 16 << 10
 _READING_TIME: Final = 60_000
 
 _MAX_OUTAGES: Final = 16
-"""The losses of a node during one operation that outages of the store excuse.
+"""The times that a run can lose its node to an outage of the store during one operation, such as a
+step.
 
 Limit (workflows, losses): Each further loss counts as a crash of the run.
 

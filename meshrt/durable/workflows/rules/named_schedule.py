@@ -20,7 +20,7 @@ TYPE: Final = SCHEDULES
 """The entity type of the named schedules. The key is the name."""
 
 _MAX_RUN_ID: Final = MAX_NAME
-"""The id of a run, or the name of a signal, a stream or a patch.
+"""The size of a run's id, or of the name of a signal, a stream or a patch.
 
 Limit (workflows, bytes): The caller panics.
 """

@@ -34,9 +34,10 @@ from meshrt.durable.entities.interface.turns import GROUP_SIZE, MAX_CRASHES, gro
 from meshrt.durable.workflows.rules.record import LANES, READY, LaneState
 
 MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
-"""The crashes or stalls of nodes during one operation of a run.
+"""The times that a run is tried if its node crashes or stalls during the same operation, such as a
+step.
 
-Limit (workflows, crashes): The last of them blocks the run, because it may be the cause.
+Limit (workflows, crashes): The run is blocked, because it may be the cause of these crashes.
 
 A stored message does not count its first crash.
 """

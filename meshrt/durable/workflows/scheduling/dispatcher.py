@@ -70,8 +70,12 @@ _OFFER_HEARTBEATS: Final = 4
 # The leases for which a program whose `main` has returned tries to join the store.
 _JOIN_LEASES: Final = 2
 
-# The seconds for which a shutdown waits until the store knows how each attempt has ended.
 _REPORT_TIMEOUT: Final = 10.0
+"""The further wait of a shutdown for the store to record the outcomes of its last steps.
+
+Limit (workflows, seconds): The shutdown continues, and a step without a recorded outcome runs
+again.
+"""
 
 # The seconds after which a shutdown logs that it waits for steps.
 _LOG_DELAY: Final = 1.0
