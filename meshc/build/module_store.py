@@ -30,7 +30,7 @@ from meshc.discovery import InputFile
 MAX_ENTRIES = 4096
 """Entries of the compilation cache for single modules.
 
-Limit (tools, entries): The oldest entries are removed, until half as many remain.
+Limit (tools, entries): The least recently used entries are removed, until half as many remain.
 """
 
 MAX_VARIANTS = 6

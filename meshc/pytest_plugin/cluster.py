@@ -17,6 +17,10 @@ from meshrt.std import node
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, CONNECT, TOKEN, TOKEN_FILE
 
 _CONNECT_TIMEOUT_MS = 60_000
+"""The wait of `gateway()` of a pytest cluster for the test's client to connect to a node.
+
+Limit (tools, milliseconds): The call raises an exception.
+"""
 
 
 class Cluster:

@@ -12,8 +12,11 @@ from meshc.modules.naming import ENTRY
 from meshrt.python.calls.django_support import shared_test_databases
 from meshrt.system.settings import CONNECT, DJANGO_DATABASES, STORE, WORKERS
 
-# The time to wait for a node's OS process to exit, in seconds.
 _EXIT_TIMEOUT_SECONDS = 60
+"""The time in which a node of a pytest fixture must exit.
+
+Limit (tools, seconds): The node is killed, and pytest reports an error.
+"""
 
 Setup = str | Callable[[], object] | None
 """A `pub fn` of the project, or its name."""

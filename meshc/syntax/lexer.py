@@ -28,7 +28,7 @@ from meshc.syntax.token_kinds import (
 )
 
 NESTING_LIMIT = 256
-"""The nesting of blocks and brackets, and that of string interpolations.
+"""The nesting of blocks and brackets, or of string interpolations.
 
 Limit (language, levels): The file has a syntax error (P0001).
 

@@ -14,7 +14,13 @@ from meshc.syntax.walk import children
 
 ORIGINAL_LIMIT = sys.getrecursionlimit()
 """The limit for running programs and for `compile()`, which relies on it to protect the C stack."""
+
 TREE_LIMIT = 60_000
+"""The depth of the compiler's own recursion, which takes several calls for each level of an
+expression.
+
+Limit (language, calls): The compiler reports P0001. Move subexpressions into `let` bindings.
+"""
 
 
 @contextmanager

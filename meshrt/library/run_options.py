@@ -30,15 +30,21 @@ Limit (queues, at most): The start panics. An invalid literal is a compile error
 """
 
 _MAX_DELAY: Final = 10**12
-"""The `delay:` of a start, which is about 31 years.
+"""The `delay:` with which a run is started. The limit is about 31 years.
 
 Limit (queues, ms): The start panics. An invalid literal is a compile error.
+"""
+
+_MAX_CONCURRENCY: Final = 10_000
+"""The `concurrency:` of `Node.map`, which is the number of items that each node runs at once.
+
+Limit (clusters, items): The call panics. An invalid literal is a compile error.
 """
 
 RANGES: Final = {
     "priority": (0, _MAX_PRIORITY),
     "delay": (0, _MAX_DELAY),
-    "concurrency": (1, 10_000),
+    "concurrency": (1, _MAX_CONCURRENCY),
 }
 """The least and the greatest value of each integer option."""
 

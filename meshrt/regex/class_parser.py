@@ -23,10 +23,16 @@ Limit (library, properties): The pattern is invalid.
 RE2 needs up to 0.2 ms for each property of a class, and cannot be preempted.
 """
 
+_MAX_DEPTH = 100
+"""The nesting of character classes in a regular expression, as in `[a[^b]]`.
+
+Limit (library, levels): The pattern is invalid.
+"""
+
 
 def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharSet, bool]:
     """Parse a class after its opening bracket at `start`. Return it and whether it is negated."""
-    if depth > 100:
+    if depth > _MAX_DEPTH:
         reader.fail("character classes are nested too deeply", start, start + 1)
     reader.skip_whitespace()
     negated = reader.accept("^")

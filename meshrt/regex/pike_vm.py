@@ -22,6 +22,13 @@ type Slots = tuple[int, ...]
 __mesh_preemptible__ = True
 
 _LARGEST = 100_000
+"""The characters, classes and operators of a regular expression with its repetitions written out.
+`a{500}` has 500.
+
+Limit (library, items): The pattern is invalid.
+
+These are the instructions of the Pike VM, which runs each pattern that is too large for RE2.
+"""
 
 CHARACTER, SPLIT, JUMP, SAVE, CHECK, MATCH = range(6)
 

@@ -7,7 +7,7 @@ lazy from meshrt.regex.re2_types import Compiled, Span
 __mesh_preemptible__ = True
 
 _LARGEST = 10 << 20
-"""The compiled form of a regular expression, which grows with its repetition counts.
+"""The memory of a compiled regular expression.
 
 Limit (library, bytes): The pattern is invalid.
 

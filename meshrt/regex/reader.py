@@ -11,8 +11,15 @@ _INCOMPLETE = "incomplete escape sequence, reached end of pattern prematurely"
 _HEX = "0123456789abcdefABCDEF"
 _CONTROLS = {"a": "\a", "f": "\f", "t": "\t", "n": "\n", "r": "\r", "v": "\v"}
 _HEX_DIGITS = {"x": 2, "u": 4, "U": 8}
-# The total length of the classes in RE2's syntax. `[\W]` alone expands to 14,000 characters.
+
 _MAX_CLASS_SIZE = 1 << 20
+"""The total length of a regular expression's character classes, written out as ranges. `[\\W]`
+alone takes about 14,000 characters.
+
+Limit (library, characters): The pattern is invalid.
+
+The length is that in RE2's syntax.
+"""
 
 
 class RegexSyntaxError(ValueError):

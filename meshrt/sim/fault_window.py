@@ -10,10 +10,10 @@ from meshrt.sim.kernel import sim
 from meshrt.system import settings
 
 _RECOVERY_SECONDS: Final = 30.0
-"""The virtual time after its repair for which a fault excuses failed calls. Twice the longest
-heartbeat timeout or lease time applies if that is longer.
+"""The virtual time after the repair of a fault in which calls may still fail.
 
-Limit (simulation, seconds): A later call that panics fails the run.
+Limit (simulation, seconds): A later call that panics fails the run. The limit is at least twice the
+longest `MESH_NET_TICKTIME_MS` or `MESH_LEASE_MS` that a machine sets.
 """
 
 # For each cause, the time at which its last fault was or will be over.

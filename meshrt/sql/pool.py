@@ -44,9 +44,15 @@ A close by the server is detected anyway, but a connection that a router has sil
 not.
 """
 
-# A replacement is opened once a health check has taken this many seconds, or this share of the
-# time that the caller has left. Connecting takes several round trips, so it gets the larger share.
 _PATIENCE: Final = 1.0
+"""The wait of a pool for such a check, or a quarter of the caller's remaining timeout if that is
+shorter.
+
+Limit (databases, seconds): The pool opens another connection. If that fails, it keeps waiting for
+the check.
+"""
+
+# Connecting takes several round trips, so it gets the larger share of the caller's time.
 _PATIENCE_SHARE: Final = 0.25
 
 _CLOSED: Final = Err("pool is closed")

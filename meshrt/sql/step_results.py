@@ -32,10 +32,11 @@ FindPending = Callable[[Sequence[str]], Steps[Collection[str]]]
 """A function that returns those of some keys whose steps can run again."""
 
 _INTERVAL: Final = 24 * 3_600_000
-"""The interval at which the stored result of a transaction step is examined.
+"""The interval between two checks of whether a transaction step still needs its row in
+`_mesh_step_results`.
 
-Limit (workflows, milliseconds): Later transaction steps delete the result after two examinations in
-a row have found that its step cannot run again.
+Limit (workflows, milliseconds): Later transaction steps delete the row after two consecutive checks
+have found that its step cannot run again.
 """
 
 # The age in milliseconds from which an attempt asks the store whether its step is still pending.

@@ -24,7 +24,7 @@ _MEMORY_KIB = 64 << 10
 _PASSES = 3
 
 _MAX_MEMORY_KIB = 256 << 10
-"""The memory that a hash can require of `Crypto.verify_password`.
+"""The memory (`m=`) of a hash that `Crypto.verify_password` checks.
 
 Limit (library, KiB): The call panics.
 
@@ -32,13 +32,13 @@ A hash specifies the cost of its own verification, and may come from an attacker
 """
 
 _MAX_PASSES = 16
-"""The passes that a hash can require of `Crypto.verify_password`.
+"""The passes (`t=`) of a hash that `Crypto.verify_password` checks.
 
 Limit (library, passes): The call panics.
 """
 
 _MAX_LANES = 16
-"""The parallelism that a hash can require of `Crypto.verify_password`.
+"""The parallelism (`p=`) of a hash that `Crypto.verify_password` checks.
 
 Limit (library, lanes): The call panics.
 """

@@ -28,6 +28,10 @@ from meshrt.values import Err
 _DEPTH: Final = 150_000
 
 _CONNECT_TIMEOUT_MS: Final = 5000
+"""The wait of `meshc call` for a connection, unless `--timeout-ms` is shorter.
+
+Limit (clients, milliseconds): The command exits with status 1, and the request has no effect.
+"""
 
 # The kinds of target that each option applies to.
 _OPTION_KINDS: Final = {

@@ -16,9 +16,17 @@ from meshrt.cluster.terms.primitives import PidTriple
 from meshrt.cluster.wire.messages import SessionStatus, StatusReply
 from meshrt.cluster.wire.peer_log import printable
 
-# The number of clients that `status` lists, as text and as JSON.
 _TEXT_CLIENTS = 20
+"""The clients that `meshc cluster status` lists.
+
+Limit (clusters, clients): The others are left out. `--json` lists more.
+"""
+
 _JSON_CLIENTS = 1000
+"""The clients that `meshc cluster status --json` lists.
+
+Limit (clusters, clients): The others are left out.
+"""
 
 
 def cluster(options: argparse.Namespace) -> int:

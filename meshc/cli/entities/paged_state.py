@@ -11,8 +11,12 @@ from meshrt.durable.store.interface import Address, JournalRow
 from meshrt.durable.store.tables import SqlStore
 from meshrt.durable.store.transfer import snapshot_of
 
-# The bytes of pages up to which a state is shown whole.
 _WHOLE_BYTES: Final = 2 << 20
+"""The stored size of a state's large collections up to which `meshc entities show` prints them
+whole.
+
+Limit (entities, bytes): Each of them is cut off at `…`.
+"""
 
 # The bytes of pages after which an abbreviated state shows no further collection.
 _ABBREVIATED_BYTES: Final = 64 << 10

@@ -40,9 +40,19 @@ from meshrt.durable.workflows.rules.remedies import remedies
 from meshrt.process.observe.value_preview import LIMIT
 from meshrt.system.redaction import abbreviate, hide_passwords
 
-# The characters of a value that a table shows, because its column is as wide as the longest one.
 _CELL_WIDTH: Final = 100
+"""The value of an operation or a signal in `meshc workflows show`.
+
+Limit (workflows, characters): The value is truncated, except with `--json`.
+
+A column of the table is as wide as its longest value.
+"""
+
 _FIELD_LENGTH: Final = 4000
+"""The arguments or the result of a run in `meshc workflows show`.
+
+Limit (workflows, characters): The value is truncated, except with `--json`.
+"""
 
 _DAMAGED: Final = "<damaged>"
 _CANCELLATIONS: Final = {REQUESTED: "requested", ABANDONED: "requested", FORCED: "forced"}

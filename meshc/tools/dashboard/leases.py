@@ -12,7 +12,7 @@ from typing import Literal
 from meshc.tools.dashboard.replies import LeaseReport, Leases
 
 MAX_LEASES = 200
-"""The leases that the dashboard lists.
+"""The leases of all nodes that the dashboard lists.
 
 Limit (operating, leases): The list is incomplete.
 """

@@ -38,16 +38,18 @@ INTERVAL = 1.0
 """The seconds between two polls of a node."""
 
 HISTORY = 600.0
-"""The history of the dashboard.
+"""The time for which the dashboard keeps its samples.
 
 Limit (operating, seconds): It discards older samples, and removes a node that has not answered and
 that no peer has listed for that long.
 """
 
 PATIENCE = 2.0
-"""The seconds after which an unanswered query marks its node as down.
+"""The wait of the dashboard for a node's answer. For its metrics, the node has 3 seconds more.
 
-A snapshot gets `REFRESH_TIMEOUT` more, because the node may wait for its store.
+Limit (operating, seconds): The dashboard shows the node as down.
+
+The addition is `REFRESH_TIMEOUT`, because the node may wait for its store.
 """
 
 IDLE_TIMEOUT = 5.0
@@ -61,6 +63,10 @@ Limit (operating, nodes): It reports an error, and does not show the others.
 """
 
 MAX_SAMPLE_BYTES = 128 << 10
+"""The dashboard's summary of one node's metrics, as JSON.
+
+Limit (operating, bytes): The dashboard reports that the node has too many metrics.
+"""
 
 _NO_SNAPSHOT: Snapshot[Metric] = Snapshot(
     metrics=(), crashes=(), leases=Leases(total=0, entries=()), clients=Clients(total=0, entries=())

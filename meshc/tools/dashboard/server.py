@@ -28,7 +28,17 @@ from meshrt.process.observe.keys import KEY_ORDERS
 from meshrt.process.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
+"""The processes of a node that the dashboard lists.
+
+Limit (operating, processes): It shows the first ones in the selected order.
+"""
+
 _KEY_LIMIT = 10
+"""The busiest or largest keys that the dashboard lists.
+
+Limit (operating, keys): To see more, use `meshc observe --keys` with `--limit`.
+"""
+
 _MAX_BODY_BYTES = 16_384
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",

@@ -89,7 +89,8 @@ _UNKNOWN = TVar(GENERIC)
 """A type that a use leaves open. Its dictionaries are the defaults."""
 
 _MAX_SIZE = 2000
-"""The size of a type for which generic code selects an `impl`.
+"""The size of a type for which generic code selects an `impl`. Each type in it is one part, as
+often as it occurs.
 
 Limit (language, parts): The compiler reports E0002.
 

@@ -19,8 +19,14 @@ from meshc.types.terms.term import ERROR, INT, STRING, Type
 from meshc.types.typed import OptionValue
 from meshrt.system.settings import Words
 
-# As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.
 _MAX_NUMBER = 10**12
+"""An integer option of `@step`, `@workflow` or `@sharded`.
+
+Limit (language, at most): The compiler reports E0073.
+
+As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.
+"""
+
 ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul}
 
 

@@ -475,7 +475,7 @@ class TypeTooLarge(Exception):
 
 
 _MAX_TYPE_SIZE = 20_000
-"""The size of an inferred type.
+"""The size of an inferred type. Each distinct tuple, function or generic type in it is one part.
 
 Limit (language, parts): The compiler reports E0002. Define a struct for the repeated part.
 """

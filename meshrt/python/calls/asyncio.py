@@ -15,8 +15,11 @@ from meshrt.python.calls.callers import CALLER, caller_of
 from meshrt.python.calls.event_loop import loop
 from meshrt.python.errors import exception_to_raise
 
-# The time that a cancelled task has to clean up before it is abandoned, in seconds.
 _GRACE: Final = 0.25
+"""The time in which an async Python call outside a worker can clean up after its cancellation.
+
+Limit (python, seconds): Mesh stops waiting for the call, which may keep running.
+"""
 
 
 def by_asyncio(me: Process, call: Callable[[], Awaitable[Any]]) -> Generator[Any, Any, Any]:

@@ -14,11 +14,16 @@ from typing import Final, NamedTuple
 from meshrt.python.codecs.flatbuffers import follow, read, scalar, subtable, vector
 
 _MAX_FACTOR: Final = 64
-"""The size of a table or a data frame of a `:data` type, with a copy for each repeated value. It
-may have 64 MiB more.
+"""The decoded size of a table or a data frame of a `:data` type, beyond its first 64 MiB.
 
-Limit (python, times its encoded size): The Python call fails. A column of text categories counts as
-encoded, and so do lists of them except in pandas.
+Limit (python, times its encoded size): The Python call fails. Each repetition of a value counts,
+except in a column of text categories and, outside pandas, in lists of them.
+"""
+
+_MAX_DEPTH: Final = 64
+"""The nesting of a column's type in a table or a data frame of a `:data` type.
+
+Limit (python, levels): The Python call that receives the value fails.
 """
 
 # The bytes by which any stream may expand.
@@ -110,7 +115,7 @@ class Expansion:
 
     def _field(self, metadata: bytes, at: int, depth: int) -> _Field:
         # polars reads a schema by unbounded recursion.
-        if depth > 64:
+        if depth > _MAX_DEPTH:
             raise ValueError("the schema of the Arrow stream is nested too deeply")
         table = follow(metadata, at)
         type_ = scalar(metadata, table, 2, "B")

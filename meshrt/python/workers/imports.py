@@ -27,7 +27,7 @@ from meshrt.system.settings import NODE_ROLES, NODE_ROLES_ONLY
 from meshrt.values.panic import Panic
 
 _IMPORT_TIMEOUT: Final = 300.0
-"""The trial import of each package for the workers, before `main` starts.
+"""The time to import one Python package, when a program tests its workers' imports before `main`.
 
 Limit (python, seconds): The program exits with an error.
 """

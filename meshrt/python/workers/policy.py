@@ -64,36 +64,36 @@ A claim waits as long for a worker that is starting, and starts pause as long af
 """
 
 _GRACE: Final = 5.0
-"""The time in which an async Python call of a step can clean up after its cancellation.
+"""The time in which an async Python call in a worker can clean up after its cancellation.
 
-Limit (python, seconds): Its worker is stopped when the worker's other calls are over.
+Limit (python, seconds): The node stops the worker when the worker's other calls have finished.
 
 An attempt beside an overdue call has as long to make its next call. No worker is killed sooner for
 a missing pong.
 """
 
 _PATIENCE: Final = 30.0
-"""The time for which one call keeps the GIL or the asyncio loop from the other steps in its worker.
-For the GIL, their shortest `timeout:` lowers it, down to 5 s.
+"""The time for which one call may hold the GIL or block the asyncio loop while other steps share
+its worker.
 
 Limit (python, seconds): The worker is killed, and each of its steps runs again in a worker of its
-own.
+own. For the GIL, a step's shorter `timeout:` lowers the limit, down to 5 s.
 
 An idle worker stops after the same time, unless it is one of the shared workers for the cores, and
 a computation stops delaying the queue of exclusive claims.
 """
 
 _START_TIMEOUT: Final = 600.0
-"""The set-up function of a worker, and its imports for one declaration.
+"""The time for a worker's set-up function, and again for the imports of each `@python` declaration.
 
 Limit (python, seconds): The worker is killed, and its calls fail.
 """
 
 _EXTRA_WORKERS: Final = 30
-"""The workers beyond one for each core. Shared workers, those of `:process` calls and those of
-isolated steps count separately.
+"""The workers that a node starts in addition to one for each core.
 
-Limit (python, workers): Further calls wait for a worker.
+Limit (python, workers): Further calls wait. The limit applies separately to shared workers, to
+those of `:process` calls, and to those of steps that run alone after a worker's crash.
 """
 
 _UNKNOWN_SIZE: Final = 512 << 20

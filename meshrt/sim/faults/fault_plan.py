@@ -74,7 +74,7 @@ _EARLY_SHARE: Final = 0.3
 _MAX_FAULTS: Final = 10
 """The faults of one call of `Sim.chaos`. Five delays, stalls or repeats count as one.
 
-Limit (simulation, faults): A longer call injects no more. Call it several times.
+Limit (simulation, faults): A longer duration adds no faults. For more, call it several times.
 """
 
 # These kinds hardly disturb the other work, so a plan can have several in place of another fault.

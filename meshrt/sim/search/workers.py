@@ -48,10 +48,10 @@ _GRACE: Final = 5
 _LAST_EVENT: Final = 0.3
 
 _MIN_BLOCKED: Final = 5
-"""The real time for which a Python call may block, such as on a lock. It is the time of
-`--sim-limit` if that is longer, as it is by default.
+"""The least real time for which a Python call may block, such as on a lock.
 
-Limit (simulation, seconds): The run fails with `not simulated`.
+Limit (simulation, seconds): The run fails with `not simulated`. The time of `--sim-limit` applies
+if it is longer, as it is by default.
 """
 
 # The seconds between two checks of the watchdog.

@@ -15,20 +15,26 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 lazy from meshrt.sql.postgres.session import PostgresSession
 
 _HEARTBEAT_MS: Final = 15_000
-"""The time for which the connection of `Pg.listen` may be silent.
+"""The silence after which `Pg.listen` checks its connection.
 
-Limit (databases, milliseconds): The listener checks the connection.
+Limit (databases, milliseconds): The listener sends a query to the server.
 """
 
 _HEARTBEAT_TIMEOUT: Final = 15.0
-"""The time for the server to answer the check of `Pg.listen`.
+"""The wait of `Pg.listen` for the answer to such a check.
 
 Limit (databases, seconds): The receiver gets an `Err`, and the subscription stops.
 """
 
-# Poll for the test notification every 10 ms, for up to 5 seconds.
-_PROBE_POLLS: Final = 500
+_PROBE_TIMEOUT_MS: Final = 5000
+"""The wait of `Pg.listen` for the test notification that it sends to itself.
+
+Limit (databases, milliseconds): It returns an `Err`. A connection pooler in transaction mode drops
+notifications, so connect directly.
+"""
+
 _PROBE_POLL_MS: Final = 10
+_PROBE_POLLS: Final = _PROBE_TIMEOUT_MS // _PROBE_POLL_MS
 
 _UNDELIVERED: Final = (
     "a test notification did not arrive. A connection pooler in transaction mode drops "

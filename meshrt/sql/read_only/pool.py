@@ -14,8 +14,12 @@ lazy from meshrt.sql.database import Dialect
 lazy from meshrt.sql.instrument import Steps
 lazy from meshrt.sql.pool import Opener
 
-# The limit on the connections that one query may lose, because it may be what crashes the server.
 _MAX_LOSSES: Final = 3
+"""The connections that one query on `Entity.database()` may lose.
+
+Limit (views, connections): The query fails when it loses the last of them, because it may be what
+crashes the server.
+"""
 
 
 class ReadOnlyPool(Pool):

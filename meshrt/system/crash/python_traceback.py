@@ -12,7 +12,12 @@ from meshrt.system.terminal import escape_lines
 from meshrt.values.panic import Panic
 
 MAX_BYTES: Final = 6000
-"""The size of a traceback, which must fit into a request beside the largest result of a step."""
+"""The Python traceback in a crash report or in the error of a step.
+
+Limit (python, bytes): The traceback is shortened, and keeps its end.
+
+It must fit into a request beside the largest result of a step.
+"""
 
 UNRELATED: Final = "The attempt handled this exception, which may not be the cause of its error:"
 """The heading of a traceback that the error of a step does not quote."""

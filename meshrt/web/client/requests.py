@@ -34,13 +34,18 @@ Limit (web, redirects): The result is an `Err`. `Http.max_redirects` changes the
 _MAX_REDIRECTS: Final = 20
 
 _STAGES: Final = ("resolve", "connect", "send", "first_byte", "body")
+
 _MAX_STAGE_TIMEOUT: Final = 120_000
+"""The time that `Http.stage_timeout` can set.
+
+Limit (web, milliseconds): Sending the request returns an `Err`.
+"""
 
 # Handles start at a large value, so that an unrelated Int is unlikely to be a valid handle.
 NUMBERS: Final = count(1 << 32)
 
 _MAX_SENT_BYTES: Final = 32 << 20
-"""The memory of the requests of `Http.build` that have been sent and can be sent again.
+"""The memory in which the HTTP client keeps sent requests, so that a program can send them again.
 
 Limit (web, bytes): Sending the oldest one again returns `Err("invalid request handle")`. Build a
 new request for each attempt.

@@ -21,9 +21,14 @@ from meshrt.web.http.request_parser import Request, RequestParser
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Handler, Router, Routes
 
-# The connections that the admin port accepts beyond the limit of the other servers. Otherwise an
-# orchestrator would restart a program because it is busy.
 _EXTRA_CONNECTIONS: Final = 8
+"""The connections that the admin port still accepts when the other servers have reached their
+limit.
+
+Limit (operating, connections): Further clients, including probes, wait until a connection closes.
+
+Without them, an orchestrator would restart a program because it is busy.
+"""
 
 _NO_STORE: Final = ("Cache-Control", "no-store")
 

@@ -34,8 +34,8 @@ lazy from meshrt.process.sockets.reactor import Reactor
 lazy from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0
-"""The idle time of an HTTP connection before its first byte, or while 90 % of the connection limit
-is in use.
+"""The idle time of an HTTP connection before its first byte, or while the servers have 90 % of the
+connections that `ulimit -n` allows them.
 
 Limit (web, seconds): The server closes the connection. At other times, `MESH_HTTP_IDLE_MS` applies.
 
@@ -50,13 +50,17 @@ REQUEST_TIMEOUT: Final = 60.0
 """The time to receive the headers of an HTTP request, and again its body.
 
 Limit (web, seconds): The server responds with 408. A body gets more time while it arrives at the
-minimum rate.
+minimum rate of an upload.
 
 The time starts with the first byte. The rate is `MIN_INPUT_RATE`.
 """
 
-# The seconds after EOF in which a streamed response must write. Otherwise EOF is a disconnect.
 _NEXT_WRITE: Final = 5.0
+"""The time for which a streaming response may write nothing once its client has closed its side of
+the connection.
+
+Limit (web, seconds): The server resets the connection, and stops the handler.
+"""
 
 # The number of pipelined requests that are handled before yielding to other processes.
 _PIPELINE_BATCH: Final = 32

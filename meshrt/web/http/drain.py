@@ -29,9 +29,13 @@ lazy from meshrt.web.http.connection import HttpConnection, Server
 # would otherwise delay every restart during development.
 _INTERACTIVE_GRACE: Final = 0.5
 
-# The seconds for which pipelined requests keep a connection open. The rest of the shutdown's
-# timeout is left for the last of them.
 _PIPELINE_SECONDS: Final = 5.0
+"""The time for which an HTTP server that shuts down still handles pipelined requests.
+
+Limit (web, seconds): The connection closes after its current response.
+
+The rest of the shutdown's timeout is left for the last request.
+"""
 
 # The seconds between two checks of the connections.
 _INTERVAL: Final = 0.05

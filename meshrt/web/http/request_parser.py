@@ -29,6 +29,8 @@ HEAD: Final = 8192
 """The size of the request line and the headers of an HTTP request, without cookies.
 
 Limit (web, bytes): The server responds with 431, or with 414 if the request line alone is too long.
+The same size limits the trailers and extensions of a chunked body, and a name in a URL-encoded
+form.
 """
 
 HEAD_WITH_COOKIES: Final = 768 << 10
@@ -50,8 +52,8 @@ Limit (web, headers): The server responds with 431.
 BODY: Final = 16 << 20
 """The size of the body of an HTTP request.
 
-Limit (web, bytes): The server responds with 413. A route of `HTTP.on_upload` has its own limit,
-except for the text of `Request.form`.
+Limit (web, bytes): The server responds with 413. A route of `HTTP.on_upload` sets its own limit,
+but this one still applies to the text fields of `Request.form`.
 """
 
 CHUNKED: Final = -1

@@ -18,8 +18,11 @@ lazy from meshrt.process.core.process import Process
 lazy from meshrt.web.http.connection import HttpConnection
 lazy from meshrt.web.http.request_parser import Request
 
-# The high-water mark: `write` blocks when more than this many bytes are buffered.
 _HIGH_WATER_MARK: Final = 65536
+"""The output of a streaming response that waits for its client.
+
+Limit (web, bytes): The write blocks until the client catches up.
+"""
 
 
 def start_stream(response: Response, connection: HttpConnection, request: Request) -> bool:

@@ -7,7 +7,11 @@ lazy from meshrt.process.core.held_effects import held_effects
 lazy from meshrt.web.websocket.backpressure import Peer, wait
 
 HIGH_WATER_MARK = 1 << 20
-"""The high-water mark: a sender blocks when more than this many bytes are buffered for the peer."""
+"""The output that waits for the peer of a connection of `Ws.serve` or `WsClient`.
+
+Limit (web, bytes): The sender blocks until the peer catches up. `Ws.broadcast` waits only if all
+clients of the room are that far behind.
+"""
 
 PEERS: dict[int, Peer] = per_run({})
 """The open connections, by ID."""

@@ -23,9 +23,32 @@ class PolledOptions:
     """The unvalidated options of one connection. The timeouts are in milliseconds."""
 
     connect_timeout: int = 10_000
+    """The time for `WsClient.connect`, with all handshakes.
+
+    Limit (web, milliseconds): It returns an `Err`. `WsClient.connect_timeout` changes the limit, up
+    to 2 minutes.
+    """
+
     heartbeat_timeout: int = 30_000
+    """The time for which the server of a `WsClient` connection may be silent.
+
+    Limit (web, milliseconds): The connection fails. `WsClient.heartbeat_timeout` changes the limit,
+    up to 5 minutes.
+    """
+
     max_message_bytes: int = 1 << 20
+    """The size of a message of `WsClient`, in either direction.
+
+    Limit (web, bytes): Sending returns an `Err`, and a received one closes the connection.
+    `WsClient.max_message_bytes` changes the limit, up to 16 MiB.
+    """
+
     queue_capacity: int = 256
+    """The unread messages of a `WsClient` connection.
+
+    Limit (web, messages): The connection closes with code 1008. `WsClient.queue_capacity` changes
+    the limit, up to 65,536.
+    """
 
     def problem(self) -> str | None:
         """Return the error message for the first invalid option, or None."""

@@ -26,8 +26,11 @@ lazy from meshrt.process.core.process import Process
 # The longest interval in seconds at which a waiting sender checks the backlog of a room.
 _CHECK_INTERVAL: Final = 0.05
 
-# Above this many bytes from other nodes, a room stops waiting for its clients.
 _MAX_INBOX: Final = 256 << 20
+"""The messages of `Ws.broadcast` from other nodes that wait for the slow clients of one room.
+
+Limit (web, bytes): The room stops waiting, and disconnects the clients that fall too far behind.
+"""
 
 # The maximum number of rooms in `_unpaced`, which also counts rooms without local members.
 _MAX_COUNTED: Final = 4096

@@ -45,12 +45,26 @@ class ServerConnection(Protocol):
 AWAY: Final = 1001
 """The close code "going away"."""
 
-# The seconds after which the close frame is sent, even if the program is still busy.
 _BUSY_SECONDS: Final = 4.0
-# The seconds for which an idle connection waits for the client's close frame.
+"""The time in which a server that shuts down can reply to the WebSocket messages that have arrived.
+
+Limit (web, seconds): The server sends its close frame, so later replies are lost.
+"""
+
 _CLIENT_SECONDS: Final = 2.0
-# The seconds after which the input ends in any case. The rest of the time is for the close event.
+"""The wait of an idle WebSocket for the client's close frame during a shutdown.
+
+Limit (web, seconds): The program gets the close event without that frame.
+"""
+
 _INPUT_SECONDS: Final = 8.0
+"""The time for which a server that shuts down still reads from a busy WebSocket.
+
+Limit (web, seconds): The program gets the close event, and unread messages are lost.
+
+The rest of the shutdown's time is for the close event.
+"""
+
 # The seconds between two checks of a connection.
 _INTERVAL: Final = 0.05
 
