@@ -11,8 +11,8 @@ from typing import NamedTuple
 DEFAULT_LIMIT = 10
 """The CPU time of one seed, unless `--sim-limit` changes it.
 
-Limit (simulation, seconds): The seed is truncated when all its processes next wait. It fails if
-they stay busy for a whole limit.
+Limit (simulation, seconds): The seed is truncated as soon as all its processes wait. It fails if
+they stay busy for as long again.
 """
 
 _NUMBER = "[0-9]{1,18}"

@@ -16,8 +16,8 @@ ORIGINAL_LIMIT = sys.getrecursionlimit()
 """The limit for running programs and for `compile()`, which relies on it to protect the C stack."""
 
 TREE_LIMIT = 60_000
-"""The depth of the compiler's own recursion, which takes several calls for each level of an
-expression.
+"""The depth of an expression, such as a long chain of operators. Each level takes several recursive
+calls of the compiler.
 
 Limit (language, calls): The compiler reports P0001. Move subexpressions into `let` bindings.
 """

@@ -43,7 +43,8 @@ lazy from meshrt.durable.store.tables import SqlStore
 __mesh_preload__ = ("meshrt.durable.schema.key_fields",)
 
 STORE_TIMEOUT: Final = 3.0
-"""The wait for the store, to check at the start whether a sharded service was an entity.
+"""The wait of a starting program for the store, to check that none of its sharded services is
+stored there as an entity.
 
 Limit (sharded services, seconds): The program starts without that check.
 

@@ -56,7 +56,7 @@ It is longer than the default timeout of a call.
 """
 
 _AFTERMATH_STEPS: Final = 1000
-"""The scheduling steps that processes may take in that time.
+"""The scheduling steps for which the machines keep running after the test's function has returned.
 
 Limit (simulation, steps): The run passes, so a later panic goes unnoticed.
 

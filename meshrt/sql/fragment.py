@@ -62,11 +62,11 @@ class Membership(NamedTuple):
 Text = tuple[str | BoundParameters | ByDialect | Membership, ...]
 
 MAX_LISTED: Final = 10_000
-"""The parameters of a statement in which `Query.where_in`, `Query.where_not_in` and `Repo.preload`
-write a placeholder for each value.
+"""The values of `Query.where_in`, `Query.where_not_in` and `Repo.preload` that one statement passes
+as separate parameters.
 
-Limit (databases, parameters): They pass the values as one list. That fails for a PostgreSQL column
-that is itself an array.
+Limit (databases, parameters): The statement passes them as one list. That fails for a PostgreSQL
+column that is itself an array.
 
 This applies to each `Membership`. A statement can have 65,535 parameters in PostgreSQL and 32,766
 in SQLite, which may need two for a value (`meshrt.sql.sqlite.parameter_types`).

@@ -45,8 +45,8 @@ not.
 """
 
 _PATIENCE: Final = 1.0
-"""The wait of a pool for such a check, or a quarter of the caller's remaining timeout if that is
-shorter.
+"""The wait of a pool for the check of an idle connection. It is at most a quarter of the caller's
+remaining timeout.
 
 Limit (databases, seconds): The pool opens another connection. If that fails, it keeps waiting for
 the check.

@@ -32,11 +32,11 @@ FindPending = Callable[[Sequence[str]], Steps[Collection[str]]]
 """A function that returns those of some keys whose steps can run again."""
 
 _INTERVAL: Final = 24 * 3_600_000
-"""The interval between two checks of whether a transaction step still needs its row in
-`_mesh_step_results`.
+"""The interval at which Mesh checks whether a row of `_mesh_step_results`, the result of a
+transaction step, is still needed.
 
-Limit (workflows, milliseconds): Later transaction steps delete the row after two consecutive checks
-have found that its step cannot run again.
+Limit (workflows, milliseconds): After two checks in a row have found that the step cannot run
+again, a later transaction step deletes the row.
 """
 
 # The age in milliseconds from which an attempt asks the store whether its step is still pending.

@@ -89,8 +89,8 @@ _UNKNOWN = TVar(GENERIC)
 """A type that a use leaves open. Its dictionaries are the defaults."""
 
 _MAX_SIZE = 2000
-"""The size of a type for which generic code selects an `impl`. Each type in it is one part, as
-often as it occurs.
+"""The size of a type for which generic code needs an `impl`. For example, `Map<Int, List<Int>>` has
+four parts.
 
 Limit (language, parts): The compiler reports E0002.
 

@@ -28,8 +28,7 @@ PostgreSQL truncates longer identifiers.
 _MAX_COLUMNS: Final = 250
 """The columns of a view, besides `key`.
 
-Limit (views, columns): The program does not compile (E0086). If only removed columns exceed the
-limit, the view gets a new table, and queries fail until it is filled.
+Limit (views, columns): The program does not compile (E0086).
 
 With the limits of this module and of `meshrt.durable.entities.rules.view`, rows and index entries
 fit in a page.

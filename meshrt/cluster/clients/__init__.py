@@ -5,4 +5,7 @@
 
 The handshake proves a token, so its format is in `meshrt.cluster.wire.tokens`.
 docs/internals/clients.md describes the design.
+
+Each wait, retry and queue has its bound beside its constant. Connection attempts have no limit. A
+client does not limit its open requests either, because each caller has only one.
 """

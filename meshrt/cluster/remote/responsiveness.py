@@ -13,20 +13,20 @@ from meshrt.cluster.wire.messages import Ping
 lazy from meshrt.cluster.wire.connection import Connection
 
 PING_TIMEOUT: Final = 1.0
-"""The wait of a publisher to a group for a node that has a full queue and does not answer a ping.
+"""The wait of `Group.publish` for a node whose queue is full, and which does not answer a ping.
 
 Limit (clusters, seconds): The node counts as unresponsive. The publisher continues, and its
 messages stay queued.
 """
 
 MAX_BACKLOG: Final = 128 << 20
-"""The data that publishers to groups can queue for an unresponsive node.
+"""The messages of `Group.publish` that can be queued for an unresponsive node.
 
 Limit (clusters, bytes): Publishers wait until that node answers or is disconnected. At twice this
-size, a publication also disconnects a responsive node.
+size, even a responsive node is disconnected.
 """
 MAX_SILENCE: Final = 10.0
-"""The longest wait of a publisher to a group for one slow or unresponsive node.
+"""The total wait of `Group.publish` for one slow or unresponsive node.
 
 Limit (clusters, seconds): An unresponsive node is disconnected, and misses the queued messages.
 Publishers stop waiting for a slow node until it has caught up.

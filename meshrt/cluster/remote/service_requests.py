@@ -54,10 +54,13 @@ DELIVERY: Final = ("Process", "deliver", "")
 """The handler in a request that asks the receiver's node to confirm a delivery."""
 
 MAX_BACKLOG: Final = 10_000
-"""The unread messages of a service that a client, or Python's `named`, sends a request to.
+"""The mailbox of a service that receives a request from a client, or from Python's `named`.
 
 Limit (clients, messages): A cast or a message waits for room until its timeout. A call fails with
 `Overloaded`.
+
+It also limits the mailbox of a client's process that has joined a group. Further messages stay in
+the subscription.
 """
 
 NAME_GRACE: Final = 2.0

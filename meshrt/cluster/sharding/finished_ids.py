@@ -26,10 +26,12 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 
 MAX_IDS: Final = 1000
-"""The newest ids that a key remembers at any age.
+"""The `id:` values that a key remembers beyond five minutes. It keeps the newest ones.
 
-Limit (sharded services, ids): A request with a forgotten id runs again. A key also keeps at least
-this many unanswered calls with an id after their callers have stopped waiting.
+Limit (sharded services, ids): A request with a forgotten id runs again.
+
+A key also keeps at least this many unanswered calls with an id after their callers have stopped
+waiting (`request_ids`).
 """
 
 YOUNG_SECONDS: Final = 300
@@ -42,22 +44,22 @@ This must exceed the 120 seconds for which `post` in `watch.js` retries.
 """
 
 MAX_BYTES: Final = 8 << 20
-"""The total size of the ids that one key remembers. Each counts its length plus 42 bytes, or plus
-at least 82 if the arguments have optional fields.
+"""The total size of the `id:` values that one key remembers. Each counts its length plus 42 bytes,
+or plus at least 82 if the arguments have optional fields.
 
-Limit (sharded services, bytes): The key refuses new ids until old ones expire. That allows 107,000
-UUIDs, or 350 requests per second.
+Limit (sharded services, bytes): The key refuses new ids until old ones expire. About 107,000 UUIDs
+fit, which is 350 requests per second.
 
 A full table of UUIDs takes 22 MB of memory, and one of shorter ids up to 32 MB. In an image it has
 9.4 MB.
 """
 
 REPLY_BYTES: Final = 1 << 20
-"""The total size of the newest replies that a key keeps for its ids at any age, and the size of any
-one reply.
+"""The reply that a key keeps for a repeated call with an `id:`, and the total of such replies after
+five minutes. Until then, they share the limit on the size of its ids.
 
-Limit (sharded services, bytes): For five minutes, the key keeps further replies in the room that
-its ids leave. If a reply is not kept, a repeated call fails, and does not run.
+Limit (sharded services, bytes): The key forgets that reply, or the oldest ones. A repetition of
+such a call fails, and does not run again.
 
 A key whose table is larger does not become dormant.
 """

@@ -25,10 +25,10 @@ from meshrt.process.core.reason import NORMAL
 from meshrt.process.core.scheduler import scheduler
 
 UNCHANGED_PERIOD: Final = 60.0
-"""The time without a request for a key that has never had a new state, a timer or an `id:`.
+"""The idle time of a key that still has the state from `init`, and has had no timer or `id:`.
 
-Limit (sharded services, seconds): The key stops before twice this time has passed, unless the
-program could notice. Its next request runs `init`.
+Limit (sharded services, seconds): The key stops within twice this time, unless the program could
+notice that, as with `terminate` or an `init` with effects. Its next request runs `init`.
 
 This is the period of the sweep.
 """

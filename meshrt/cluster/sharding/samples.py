@@ -40,18 +40,16 @@ Limit (sharded services, seconds): The node takes no keys, and never becomes rea
 """
 
 _STATES: Final = 8
-"""The states of each service that each peer copies to a new node, which tests whether it can read
-them. Copying stops after 1 MiB.
+"""The sample states of each service that a new node gets from each peer, to test that its build can
+read them. A peer stops copying after 1 MiB.
 
-Limit (sharded services, states): The node tests other states only when their keys move to it.
+Limit (sharded services, states): The node notices another unreadable state only when its key moves
+there.
 """
 
 _SEARCHED_KEYS: Final = 100_000
 """The keys that a peer searches for examples of timers and subscriptions, which a new node tests
-too.
-
-Limit (sharded services, keys): The node tests other timers and subscriptions only when their keys
-move to it.
+too. It tests the others only when their keys move to it.
 
 The search blocks the peer.
 """

@@ -27,7 +27,8 @@ from meshrt.system import log
 lazy from meshrt.cluster.node.driver import Node
 
 PATIENCE: Final = 10.0
-"""The time for which a new node waits for keys that do not arrive, or whose `resume` panics.
+"""The wait of a new node for its share of the keys, while busy handlers delay their move or their
+`resume` panics.
 
 Limit (sharded services, seconds): It becomes ready without the late keys. If `resume` still panics,
 the node counts as failing, and a rolling restart stops.

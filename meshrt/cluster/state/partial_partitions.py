@@ -42,10 +42,10 @@ It is the longest heartbeat interval, so connections that fail together are judg
 MAX_ROUND_TRIP = 1.0
 """The seconds within which a responsive peer answers a ping, at most 1/4 of the grace period."""
 MAX_DELAY = 600.0
-"""The time for which a node that sees two disconnected peers waits for them, as long as they are
-slow. It is at least twice `MESH_NET_TICKTIME_MS`.
+"""The time for which a node tolerates a partial partition between two peers while one of the three
+is overloaded. It is at least twice `MESH_NET_TICKTIME_MS`.
 
-Limit (clusters, seconds): The node disconnects one of the two, as in any partial partition.
+Limit (clusters, seconds): The node disconnects one of the two peers, as in any partial partition.
 """
 
 Pair = tuple[str, str]

@@ -129,7 +129,8 @@ MAX_ATOM: Final = 255
 Limit (clusters, characters): The sender panics.
 """
 MAX_ATOMS: Final = 65_536
-"""The atoms that a node receives and that its own program does not have.
+"""The distinct atoms that a node receives from other nodes, apart from those that its own program
+has.
 
 Limit (clusters, atoms): A message with a further new atom is dropped and logged.
 
@@ -153,9 +154,7 @@ belongs to a run, because the next run may use another store.
 
 _MAX_PLAIN_ITEMS: Final = 65_536
 """The array items in one protocol message from a client with a token. Its encoded arguments count
-as one.
-
-Limit (clients, items): The node closes the connection.
+as one. The node closes the connection of a client that sends more.
 
 An item takes at least one byte, so a full frame of small messages is within this limit.
 """

@@ -31,7 +31,8 @@ from meshrt.process.core.spawning import spawn_unowned
 from meshrt.process.core.timers import Timer
 
 MAX_VALUES: Final = 256 << 20
-"""The memory for the distinct values of watches to which one token name subscribes through a node.
+"""A node's memory for the values of the watches that the clients of one token name subscribe to.
+Equal watches count once.
 
 Limit (clients, bytes): A new subscription waits for room. One whose value grows beyond it raises
 `CallUnavailable`.
@@ -49,10 +50,11 @@ The other subscribers need room too.
 """
 
 PATIENCE: Final = 60_000
-"""The wait of a token's subscription to a watch for memory on its node.
+"""The wait of a new subscription to a watch, while its token name has reached the limit of memory
+for watches.
 
-Limit (clients, milliseconds): The subscription raises `CallUnavailable`, unless other values are
-still on their way.
+Limit (clients, milliseconds): The subscription raises `CallUnavailable`. It waits longer while
+other new subscriptions still await their first value.
 """
 
 # The bytes of a feed and a projection without their value.

@@ -58,9 +58,16 @@ _FEW_BYTES: Final = 1024
 _SWEEP_BATCH: Final = 2000
 
 # Each subscriber that reconnects changes the presence. A failure therefore outlasts such changes
-# for this multiple of its own duration, and for at most this many seconds.
+# for this multiple of its own duration.
 _FAILURE_FACTOR: Final = 50
+
 _MAX_FAILURE_TIME: Final = 10.0
+"""The time after a panic of a watch's body in which a change of the presence does not run it again.
+It is 50 times the duration of the failed run, up to this limit.
+
+Limit (watches, seconds): The next change of the presence runs the body again. A new state does so
+at once.
+"""
 
 _REMEDY: Final = "Let the watch return a part of the state, such as the last items or one page"
 

@@ -9,6 +9,8 @@ sender drops them, and the next event is the whole value again.
     str               the reason why the stream waits for another build
     ""                the key is unreachable, until the next event
     ()                the key is reachable again, and the value is unchanged
+
+The sender also drops the changes when it has collected more than `MAX_ARRAY` versions.
 """
 
 from collections.abc import Callable, Generator

@@ -49,8 +49,8 @@ longer.
 """
 
 MAX_TOKEN_MESSAGE = 17 * 1024 * 1024
-"""The encoded size of one request of a client with a token. Its arguments may take 16 MiB, and have
-the same limit on elements as those of a workflow.
+"""The encoded size of one request of a client with a token. Its arguments have the limits of a
+workflow's arguments: 16 MiB, and the number of elements.
 
 Limit (clients, bytes): The call is refused, and has no effect.
 """

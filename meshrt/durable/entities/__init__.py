@@ -45,4 +45,23 @@ Each wait, retry and queue has its bound beside its constant. These have no boun
   views, of dialling a member, and of the driver after an internal error. Their delays are bounded.
 * Open calls, parked requests, queries and contenders, of which each calling process has one. Only
   the disk limits stored messages, journals and retained requests.
+* The start of the runtime, which waits for the top-level `let`s and for the node.
+* Retries of a join that is refused or waits for the node, every half heartbeat, and of the record
+  of a schema, where each failure is another member's success.
+* Retries of a stored message whose failure cannot be recorded either, each of which takes at least
+  the lease time, and of an entity whose fetch fails, in each later pass.
+* Items for other nodes, which do not wait for the connection's send buffer.
+
+These bounds have no constant of their own:
+
+* A handler's call waits for the commit of its entity's earlier turns within the call timeout and
+  the turn timeout. A queued call does not start after its timeout. A query has its caller's.
+* A pin lasts until the turn is committed, or the old owner is evicted.
+* A failure of the store's connection, or a refused join, ends the wait of a contender.
+* The writer's delay grows from 10 ms to the heartbeat, and the driver restarts after a heartbeat.
+  Closing the store may take 1 s.
+* A load or a fetch with a `StoreFailure` is halved down to one entity. Each rollback removes the
+  turn that caused it, so the later turns are repeated only finitely often.
+* A commit sends at most `inbox.FETCH_LIMIT` notices to a node, and has at most one claim or release
+  for each shard and lease.
 """

@@ -17,6 +17,13 @@ from meshrt.durable.store.tables import SqlStore
 from meshrt.process.observe import runtime_metrics as metrics
 
 _MIN_REST: Final = 1.0
+"""The interval between two counts of the stored casts, timers or runs for the metrics. It is at
+least 20 times the duration of a count.
+
+Limit (operating, seconds): The next scrape counts again. An earlier one reports the previous
+counts.
+"""
+
 _REST_FACTOR: Final = 20
 
 

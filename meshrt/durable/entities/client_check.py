@@ -32,8 +32,8 @@ lazy from meshrt.process.core.process import Process
 _MAX_CACHED: Final = 16 << 20
 
 _READ_TIMEOUT: Final = 5.0
-"""The wait for the store when a node checks a token's arguments for the optional fields of other
-builds.
+"""The wait of a node for the store, when it checks a call from a client with a token against the
+types of the other running builds.
 
 Limit (clients, seconds): The call raises `CallUnavailable`.
 """

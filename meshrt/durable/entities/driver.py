@@ -56,10 +56,16 @@ _TURNS: Final = 256
 # A turn in a process counts as this many more, because the size of its result is known only later.
 _SPAWN_SURCHARGE: Final = 3
 
-# Intervals in seconds: between two checks of timeouts, two dials, and two equal log lines.
+# The seconds between two checks of timeouts, and between two dials, which have no limit.
 _EXPIRY_INTERVAL: Final = 0.01
 _DIAL_INTERVAL: Final = 1.0
+
 _LOG_INTERVAL: Final = 60.0
+"""The interval between two identical warnings of the logger `mesh.entities`.
+
+Limit (entities, seconds): The node logs the warning again if its cause persists. Repetitions in
+between are dropped.
+"""
 
 _HOOKS_TIMEOUT: Final = 3.0
 """The wait of a stopping node for the bodies of its leases to stop, with their Python calls and SQL

@@ -60,11 +60,19 @@ TYPES: Final[dict[str, Behaviour]] = {}
 ON_START: Final[list[Callable[[], object]]] = []
 """Functions that are called when the driver has started, and when it has further types."""
 
-# The seconds for which a program may take to start its node before it counts as not being one.
 _START_DELAY: Final = 1.0
+"""The delay before stored casts and timers run in a program that neither calls an entity nor starts
+a node.
 
-# The seconds for which a reader of the metrics waits for new counts of the stored rows.
+Limit (entities, seconds): The program joins the store. It waits longer, without a limit, while its
+top-level `let`s run or its node starts.
+"""
+
 _CENSUS_TIMEOUT: Final = 2.0
+"""The wait of a scrape for new counts of the stored casts, timers and runs.
+
+Limit (operating, seconds): The scrape reports the previous counts.
+"""
 
 _CONNECT_IGNORED: Final = (
     f"{CONNECT} is set, but this program is neither a client nor a node, so it opens no default "

@@ -37,8 +37,8 @@ from meshrt.process.observe.tracing.spans import (
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 MAX_HOPS: Final = 32
-"""The length of a chain of stored casts and timers that one trace follows, and the traced attempts
-of each.
+"""The stored casts and timers in one trace that follow from each other. The same number limits the
+traced attempts of one message.
 
 Limit (operating, messages): Further ones have no span in that trace.
 """

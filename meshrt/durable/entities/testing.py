@@ -32,11 +32,15 @@ from meshrt.values.calendar.civil import LAST
 from meshrt.values.panic import Panic
 
 MAX_ROUNDS: Final = 20_000
-"""The rounds of casts and timers in one `Entity.advance`.
+"""The rounds of one `Entity.advance`. A round is a due time of timers, or a commit that handles
+stored casts or timers.
 
-Limit (entities, rounds): The test panics.
+Limit (entities, rounds): The test panics. Look for a cast that repeats forever, or advance in
+smaller steps.
 
-It limits both the stops of the clock and the commits with stored messages.
+The stops of the clock and the commits are counted separately.
+
+The wait for `Driver.idle_checks` has no limit.
 """
 
 _DRAIN_SECONDS: Final = 1.0

@@ -29,4 +29,8 @@ cluster, and decodes no stored value.
 To add a database, create a package with subclasses of `SqlStore`, `Dialect` and `Transaction`.
 Select it in `opening`, `pools` and `transfer`, and add it to the conformance tests. If a statement
 in `queries` must differ, give `SqlStore` an attribute for that part, like `CONTAINS`.
+
+These waits have no bound of their own: the DNS lookup of the seed and the peers in `opening`, the
+import of psycopg, and an SQLite statement in this OS process once it has the lock. SQLite's child
+process waits for a request until the node closes its socket.
 """

@@ -31,7 +31,13 @@ from meshrt.durable.store.statements import Row
 from meshrt.durable.store.tables import SqlStore
 
 SILENCE: Final = 1.5
-"""The seconds for which no member may commit before a migration. A live one commits every 0.25."""
+"""The time for which no node of the previous version of Mesh may have committed, before a new
+version migrates the store.
+
+Limit (store, seconds): The migration begins. Until then, the new program waits without a limit.
+
+A live member commits every 0.25 s.
+"""
 
 
 class Migration:

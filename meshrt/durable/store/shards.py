@@ -14,7 +14,7 @@ class _Sharding:
     """
 
     count = 256
-    """The shards of an entity type.
+    """The shards of an entity type, and thus the nodes that can share its keys.
 
     Limit (entities, shards): Further nodes own no entity of that type.
     """

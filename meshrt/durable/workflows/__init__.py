@@ -16,4 +16,14 @@
     definition    the functions by which generated code defines workflows and steps
 
 docs/internals/workflows.md describes the design.
+
+Each wait and retry has its bound beside its constant. These have no bound of their own:
+
+* The wait of a run for a permit. Audits find the holders that no longer exist.
+* The wait of a run for a node with its role. Its status and the log name the role.
+* The wait of a parent for a cancelled child. Its status names the child, and a forced cancellation
+  ends the wait.
+* Retries of an advance, of a read, of the commit of emitted values, and of a body's request to an
+  unavailable entity. Their delays are bounded.
+* `Workflow.await` and the read of a stream, which have their caller's timeout.
 """

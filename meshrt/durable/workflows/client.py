@@ -72,9 +72,16 @@ _LONG_POLLS: Final = (AwaitResult.TAG, AwaitCancellation.TAG, AwaitStream.TAG)
 ROUND_TRIP: Final = 1.0
 """The seconds that a short `await` still allows for one round trip."""
 
-# The first and the longest pause before a failed request is repeated, in milliseconds.
+# The first pause before a failed request is repeated, in milliseconds.
 _FIRST_PAUSE: Final = 10
+
 _MAX_PAUSE: Final = 2000
+"""The delay between a run's attempts to read or write its journal, as during an outage of the
+store. It doubles from 10 ms.
+
+Limit (workflows, milliseconds): The delay stops growing. The attempts continue until the node
+stops, and use no retry of a step.
+"""
 
 # The number of stored casts among which a pending start or resumption is sought.
 _CASTS: Final = 64

@@ -27,10 +27,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values.failure import Cause, Failure
 
 MAX_BACKLOG_BYTES: Final = 96 << 20
-"""The size of one token name's unhandled requests and publications on a node. Delayed casts,
-publications and requests to busy services may fill half of it.
+"""The casts, calls and group messages from the clients of one token name that wait in a node's
+mailboxes or timers.
 
-Limit (clients, bytes): A request waits until its timeout, and then fails with `Overloaded`.
+Limit (clients, bytes): A request waits until its timeout, and then fails with `Overloaded`. Delayed
+casts, group messages and requests to busy services do so from half of this size.
 """
 
 # The bytes of a request in a mailbox or in a timer, without its values.

@@ -89,7 +89,8 @@ class _IoLimit(_Limit):
 
     Limit (processes, calls): Further callers wait in order.
 
-    With a low limit, the readers of idle pipes would block all other calls.
+    With a low limit, the readers of idle pipes would block all other calls. Python calls have no
+    limit. The call of a killed process keeps its place until it returns.
     """
 
 

@@ -13,10 +13,10 @@ from math import inf
 from typing import Any, Final, NamedTuple
 
 MIN_INPUT_RATE: Final = 500
-"""The minimum rate of an upload that extends a timeout, on Linux.
+"""The minimum rate of an upload, on Linux. While a peer sends at least this fast, its request or
+socket does not time out.
 
-Limit (web, bytes per second): A slower upload does not count as progress, so the request or the
-socket times out.
+Limit (web, bytes per second): A slower upload does not extend the timeout.
 
 Heartbeats thus do not keep a peer that never reads. Any input still answers a ping.
 """

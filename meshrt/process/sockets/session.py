@@ -71,18 +71,17 @@ A character takes up to 4 bytes.
 """
 
 GRACE: Final = 5.0
-"""The time for which the process that a server has spawned for a connection may run after it has
-read the `Close` of its last socket.
+"""The time for the process of a WebSocket or TCP server's connection to exit, after it has received
+the `Close` of its last socket. After `Tcp.connect`, it is the time to start a last reply.
 
-Limit (web, seconds): The server stops the process. The owner of a socket from `Tcp.connect` has the
-same time to start a reply.
+Limit (web, seconds): The server stops the process. A socket from `Tcp.connect` closes.
 """
 
 PATIENCE: Final = 60.0
-"""The time for which a socket's owner may be inactive after the peer has stopped sending, while the
-owner has unread frames or can still reply.
+"""The idle time of a half-closed TCP socket or WebSocket: its peer has stopped sending, and its
+owner neither reads the remaining frames nor replies.
 
-Limit (tcp, seconds): The socket closes, and unread input is lost. This also applies to a WebSocket.
+Limit (tcp, seconds): The socket closes, and unread input is lost.
 
 It does not apply in a shutdown.
 """

@@ -14,10 +14,11 @@ from typing import Final, NamedTuple
 from meshrt.python.codecs.flatbuffers import follow, read, scalar, subtable, vector
 
 _MAX_FACTOR: Final = 64
-"""The decoded size of a table or a data frame of a `:data` type, beyond its first 64 MiB.
+"""The memory to which a table or a data frame of a `:data` type expands when it is decoded, apart
+from the first 64 MiB.
 
-Limit (python, times its encoded size): The Python call fails. Each repetition of a value counts,
-except in a column of text categories and, outside pandas, in lists of them.
+Limit (python, times its encoded size): The Python call fails. Split the table. A repeated value
+counts each time, except in a column of text categories and, outside pandas, in lists of them.
 """
 
 _MAX_DEPTH: Final = 64

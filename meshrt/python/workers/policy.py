@@ -58,9 +58,13 @@ is overdue after the same time.
 """
 
 _STALL: Final = 1.0
-"""The time without a pong after which another worker takes the place of this one.
+"""The time for which a call may hold the GIL or block the asyncio loop before its worker counts as
+stuck.
 
-A claim waits as long for a worker that is starting, and starts pause as long after a failed one.
+Limit (python, seconds): The node starts another worker for further calls. The stuck call continues.
+
+This is the time without a pong. A claim waits as long for a worker that is starting, and starts
+pause as long after a failed one.
 """
 
 _GRACE: Final = 5.0

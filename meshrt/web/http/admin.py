@@ -22,8 +22,8 @@ from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Handler, Router, Routes
 
 _EXTRA_CONNECTIONS: Final = 8
-"""The connections that the admin port still accepts when the other servers have reached their
-limit.
+"""The connections that the admin port still accepts when the other servers have used up the file
+descriptors that they may have.
 
 Limit (operating, connections): Further clients, including probes, wait until a connection closes.
 

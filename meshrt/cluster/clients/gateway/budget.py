@@ -34,9 +34,8 @@ BUDGET: Final = 256 << 20
 """A node's memory for the open requests and unsent replies of one token name, or of one client with
 the cookie.
 
-Limit (clients, bytes): Further requests wait. The node disconnects the client with the most unread
-replies if those of one token name or client take a quarter of this size, or those of all clients
-take this size.
+Limit (clients, bytes): Further requests wait. If unread replies take a quarter of this size, or
+those of all clients take all of it, the node disconnects the client that has the most.
 
 The largest request takes a little over half of it.
 """

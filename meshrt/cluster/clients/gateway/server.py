@@ -85,7 +85,8 @@ The comparison of this call schema blocks the node.
 """
 
 SILENCE_TIMEOUT: Final = 60.0
-"""The time for which a client sends nothing, or for which its requests wait for the node's memory.
+"""The time for which a node receives nothing from a client, because the client is silent or has
+reached its limit of memory on the node.
 
 Limit (clients, seconds): The node closes the connection.
 

@@ -15,11 +15,11 @@ INITIAL_CREDIT: Final = 32
 """The number of calls that may start at once, at first and after a large reply."""
 
 MAX_CREDIT: Final = 256
-"""The entity calls and reads of watches that a node starts at once for one token name, or for one
-client with the cookie.
+"""The entity calls and `Watch.get` requests that a node starts at once for one token name, or for
+one client with the cookie.
 
-Limit (clients, calls): Further calls wait for replies, or start gradually. The number begins at 32,
-and grows while the replies are small.
+Limit (clients, calls): Further calls wait for earlier replies, or start gradually. The limit begins
+at 32, and grows to this value while the replies are small.
 """
 
 TICK: Final = 0.02

@@ -38,9 +38,9 @@ TRIM_LENGTH: Final = 10_000
 """The length of the log at which the node starts a round, which makes its entries obsolete."""
 
 MAX_LENGTH: Final = 100_000
-"""The publications that a node keeps for the keys that are moving to it.
+"""The messages published to groups that a node keeps for the keys that are moving to it.
 
-Limit (sharded services, publications): Those keys can miss the oldest ones, and the node logs that.
+Limit (sharded services, messages): Those keys can miss the oldest ones, and the node logs that.
 Only a stalled move reaches this limit.
 """
 

@@ -24,12 +24,12 @@ from meshrt.cluster.sharding.protocol.slots import Lost, Rank, Saved, Slot, Snap
 from meshrt.values.failure import MAILBOX_FULL, NO_CONNECTION, Cause, Failure
 
 MAX_WAITING: Final = 100_000
-"""The requests and messages that wait on a node for the moves of one service, or for one key whose
-state this build cannot read.
+"""The messages that wait on a node for the moving keys of one service, or for one key that is
+blocked by an unreadable state.
 
-Limit (sharded services, messages): During a move, further calls fail with `Overloaded`, and a key
-with this many waiting messages misses publications. A key with an unreadable state drops further
-casts and messages, and its `Process.limit` replaces this limit.
+Limit (sharded services, messages): Calls to moving keys fail with `Overloaded`, and a key with this
+many misses the messages of groups. A blocked key drops casts and messages, at its `Process.limit`
+if it has one.
 
 The count is that of one slot, or that of all closed shards.
 """

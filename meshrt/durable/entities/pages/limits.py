@@ -15,11 +15,11 @@ The size includes the pages. A rewrite of all of them must fit into one commit.
 """
 
 MAX_PART: Final = 1 << 20
-"""The size of one item, map key or string in a state, of a state without its large collections, or
-of a view's row.
+"""The size of one part of a state: an item of a collection, a map key, a string, or everything
+outside the large collections. It also limits a view's row.
 
-Limit (entities, bytes): The turn fails with `Crashed`. The large collections inside a value do not
-count, except in a map's key or a set's member.
+Limit (entities, bytes): The turn fails with `Crashed`. A large collection inside an item is stored
+separately and does not count, except in a map key or a set's member.
 """
 
 

@@ -15,14 +15,18 @@ from meshrt.durable.entities.rules.activation import Activation
 _FIRST_DELAY: Final = 0.01
 _MAX_DELAY: Final = 1.0
 
-# An entity that may wait without a limit is tried less often, up to this many seconds apart.
 _MAX_POSTPONEMENT: Final = 30.0
+"""The delay between the attempts to commit a stored cast or timer that a lock or a full disk
+blocks. It is a quarter of the time since the first failure.
+
+Limit (entities, seconds): The delay stops growing. The attempts continue without a limit.
+"""
 
 _MIN_ATTEMPTS: Final = 3
-"""The attempts to commit the turns of an entity that the store rejects, as when another session
+"""The attempts to commit an entity's turns while the store rejects them, as when another session
 locks its row. They continue for at least `MESH_LEASE_MS`.
 
-Limit (entities, attempts): The turns fail. Stored casts and timers keep waiting if a lock or a full
+Limit (entities, attempts): The turns fail. A stored cast or timer does not fail if a lock or a full
 disk is the cause.
 """
 

@@ -36,10 +36,10 @@ from meshrt.durable.store.interface import Address
 from meshrt.durable.store.shards import shard_of
 
 MAX_LOST_OWNERS: Final = 2
-"""The nodes that one call is sent to if each of them fails while it has the call.
+"""The crashes of nodes while they handle the same call to an entity.
 
-Limit (entities, nodes): The call fails with `Timeout`, because it may be the cause of these
-failures.
+Limit (entities, nodes): At the last of them, the call fails with `Timeout` and is not resent,
+because it may be the cause.
 """
 
 # The seconds after which twice as many calls are sent again at once, because they may be slow.

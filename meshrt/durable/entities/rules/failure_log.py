@@ -8,8 +8,8 @@ from meshrt.durable.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
 LINES: Final = 10
-"""The log lines in a minute about the failed casts and timers of one entity type. Fills of views
-and each kind of failure of a workflow have the same limit.
+"""The log lines in a minute about the failed casts and timers of one entity type. The same limit
+applies to a view's fill, and to each kind of failure of a workflow.
 
 Limit (entities, lines): Further lines are only counted. `meshc entities failed` lists all failed
 messages.

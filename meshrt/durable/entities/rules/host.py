@@ -38,8 +38,12 @@ from meshrt.process.observe.runtime_metrics import ENTITY_SHARD_MOVES
 # The seconds after which a rebalancing member closes further shards.
 _HANDOVER_INTERVAL: Final = 0.1
 
-# The most leases after an outage for which the other members may take to reconnect.
 _RECONNECTION_LEASES: Final = 3
+"""The time for a node to reconnect to the store after an outage that other nodes had too, as a
+multiple of `MESH_LEASE_MS`. It is never longer than the outage, or than a minute.
+
+Limit (entities, times): The nodes that have reconnected can evict it.
+"""
 
 
 class Host:

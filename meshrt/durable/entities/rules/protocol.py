@@ -41,7 +41,7 @@ LARGE_REQUEST: Final = 1024
 """The bytes of arguments from which a request waits for room in its `window`."""
 
 RETRY_WINDOW: Final = 300.0
-"""The time for which the runtime resends a call that its owner has left unanswered.
+"""The time for which a call to an entity is resent after its node or its connection was lost.
 
 Limit (entities, seconds): The call fails with `Timeout`, even if its own timeout is longer.
 """

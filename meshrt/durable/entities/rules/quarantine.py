@@ -23,10 +23,10 @@ from typing import Final
 from meshrt.durable.store.interface import HELD, Message
 
 MAX_CRASHES: Final = 3
-"""The crashes of nodes after which a stored cast or timer is still delivered again.
+"""The crashes of nodes that one stored cast or timer may cause.
 
-Limit (entities, crashes): After one more crash, the message is set aside until an operator retries
-or discards it.
+Limit (entities, crashes): At the next crash, the message is set aside until you retry or discard
+it. A handler that exits the program is set aside after this many exits.
 
 This is the value of `Message.crashes` at which a message is set aside. The first crash is not
 recorded.

@@ -24,7 +24,8 @@ from meshrt.durable.entities.rules.protocol import REPLY_LIFETIME, Request
 _pack: Final = msgpack.Packer().pack
 
 MAX_RETAINED_BYTES: Final = 16 << 20
-"""The size of one entity's replies whose receipt one calling node or client has not confirmed yet.
+"""The replies that an entity keeps for one calling node or client, in case it resends a call. They
+are dropped once the caller has confirmed them.
 
 Limit (entities, bytes): A further call from that node or client fails with `Overloaded`.
 """

@@ -6,7 +6,8 @@ from meshrt.durable.store.interface import JournalRow, RunRow
 from meshrt.values.panic import Panic
 
 MAX_INDEXED_TEXT: Final = 1536
-"""The size of a row's `String`, `Bytes` and `Decimal` values in one index, with a listed `key`.
+"""The total size of a row's `String`, `Bytes` and `Decimal` columns in one `@index`. `key` counts
+only if the index names it.
 
 Limit (views, bytes): The turn fails.
 

@@ -17,13 +17,13 @@ from typing import Final, NamedTuple
 from meshrt.durable.entities.rules.protocol import CallFields
 
 WINDOW: Final = 16 << 20
-"""The total size of one node's unanswered requests with arguments of 1 KiB or more to another node.
-Requests of very different sizes count separately.
+"""The unanswered large requests, with arguments of 1 KiB or more, that a node has sent to the
+entities of one node. One entity can have half of this size.
 
-Limit (entities, bytes): Further requests wait on the calling node, until their timeout. One entity
-can use half of this size.
+Limit (entities, bytes): Further requests of a similar size wait on the calling node, until their
+timeout. Much smaller or larger ones still pass.
 
-The other half keeps a stuck handler from delaying the calls of other entities.
+The limit for one entity keeps a stuck handler from delaying the calls of other entities.
 """
 
 Route = tuple[str | None, int, float]

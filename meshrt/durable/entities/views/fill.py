@@ -13,20 +13,33 @@ from meshrt.durable.store.queries.view_catalogue import Cursor, Entry
 from meshrt.durable.store.tables import SqlStore
 
 MAX_FAILURES: Final = 10_000
-"""The entities of one node for which a fill has failed.
+"""The entities of one node whose rows a fill cannot write, as when `view` panics.
 
-Limit (views, entities): The node fills no further rows. It retries the failed ones after 10
-seconds, doubling up to an hour.
+Limit (views, entities): The node writes no further rows until fewer entities fail. Fix `view`, or
+delete those entities.
 """
 
 REST_FACTOR: Final = 20
 """A count, or a pass that has nothing to show, rests for this multiple of its time in the store."""
 
 _MAX_REST: Final = 60.0
+"""The pause of a fill after a search for outdated rows that has written none. It is 20 times the
+duration of that search.
 
-# The seconds until the failed entities are tried again. They double each time.
+Limit (views, seconds): The pause stops growing. The next search notices the entities that you have
+repaired or deleted.
+"""
+
+# The seconds until the failed entities are first tried again.
 _FIRST_RETRY: Final = 10.0
+
 _MAX_RETRY: Final = 3600.0
+"""The delay before a fill retries an entity whose row it could not write, which doubles from 10
+seconds.
+
+Limit (views, seconds): The delay stops growing, and the fill never gives up. A restarted node
+retries at once.
+"""
 
 
 class Fill:

@@ -21,9 +21,15 @@ _REST: Final = 0.02
 # The seconds after which a change is logged.
 _REPORT_DELAY: Final = 5.0
 
-# The seconds until a failed change is tried again. They double each time.
+# The seconds until a failed change is first tried again.
 _FIRST_RETRY: Final = 1.0
+
 _MAX_RETRY: Final = 600.0
+"""The delay before a node retries a failed creation or removal of an `@index`, which doubles from 1
+second.
+
+Limit (views, seconds): The delay stops growing. The attempts continue without a limit.
+"""
 
 
 class IndexChange:

@@ -44,21 +44,41 @@ from meshrt.process.observe import runtime_metrics as metrics
 _USE_INTERVAL: Final = 60 * 1000
 
 _PATIENCE: Final = 20.0
-"""The time for which a starting node waits for open transactions, to remove a view's column.
+"""The wait of a starting node that removes a column of a view, for the open transactions that have
+read the view. It serves no entity meanwhile.
 
-Limit (views, seconds): All queries of the view fail until those transactions have finished.
+Limit (views, seconds): The node starts, and all queries of the view fail until those transactions
+have finished.
 
-The node serves no call during this wait, which belongs to its admission.
+This wait belongs to the admission, which tries again at each heartbeat.
 """
 
-# The seconds between two attempts to add the columns that a partial view lacks.
 _EXTENSION_INTERVAL: Final = 10.0
+"""The interval between the attempts to add a column to a view that another transaction has locked.
 
-# The seconds after an admission for which a fill keeps a program from exiting.
+Limit (views, seconds): The node tries again, without a limit. Queries of the new column fail until
+it is filled.
+
+Meanwhile, the member writes a partial version.
+"""
+
 _EXIT_DELAY: Final = 2.0
+"""The time after a program's start in which a fill, or a change of an `@index`, keeps it from
+exiting.
 
-# The longest delay of a change that has failed, in seconds.
+Limit (views, seconds): The program can exit, and its next run continues the work.
+
+The time counts from the admission.
+"""
+
 _MAX_BACKOFF: Final = 30.0
+"""The delay before a node tries again to make a filled view readable, or to drop an old one, as
+after a lock timeout. It doubles from 250 ms.
+
+Limit (views, seconds): The delay stops growing. The attempts continue without a limit.
+
+The first delay is the heartbeat.
+"""
 
 # The seconds between two pages of a table that is dropped, in which other nodes can commit.
 _DROP_INTERVAL: Final = 0.02

@@ -18,7 +18,8 @@ from typing import Final
 from meshrt.durable.store.queries.view_catalogue import Entry, Writing
 
 RETENTION: Final = 3600 * 1000
-"""The time for which the store keeps a view, or a former name, that no running build has.
+"""The time for which the store keeps a view that no running build has, or the old name of a renamed
+view.
 
 Limit (views, milliseconds): It is removed, so a later rollback must fill it again.
 

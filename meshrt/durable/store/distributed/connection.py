@@ -29,10 +29,10 @@ _FIRST_DELAY: Final = 0.002
 _MAX_DELAY: Final = 0.25
 
 _MAX_MESSAGE: Final = 16 << 20
-"""The size of one statement on CockroachDB, in which a turn can cast about half as much.
+"""The size of a statement on CockroachDB. The casts of one turn can have about half of it.
 
 Limit (store, bytes): The turn fails, unless you raise `sql.conn.max_read_buffer_message_size`. A
-larger commit of pages needs a direct connection.
+larger state can still be committed, but not through a connection pooler.
 
 This is CockroachDB's default limit for a message. Version 19.2 drops the connection without a
 reason.

@@ -29,7 +29,7 @@ BUCKET_OF: Final = f"(strpos('123456789abcdef', right(md5({{}}), 1)) % {len(BUCK
 """The template of the SQL expression for `bucket_of`. The engines have no other hash in common."""
 
 HISTORY: Final = 600
-"""The time for which CockroachDB keeps the store's old rows.
+"""The time for which CockroachDB keeps the old versions of the store's rows.
 
 Limit (store, seconds): A longer export, verification or interval between incremental backups can
 fail. Raise `gc.ttlseconds` on the store's tables.

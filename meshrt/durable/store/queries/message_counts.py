@@ -11,6 +11,7 @@ from meshrt.durable.store.statements import Row, via
 from meshrt.durable.store.tables import SqlStore
 
 _PAGE_SIZE: Final = 10_000
+"""The due or failed messages that one statement of a count reads."""
 
 # The only row is the last one of a page, with the totals of that page.
 _COUNT: Final = """

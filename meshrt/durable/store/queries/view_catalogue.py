@@ -33,8 +33,15 @@ FOREIGN: Final = 0
 NAME_TAKEN: Final = "the store's database already has a table or another object of that name"
 NAME_TAKEN_ADVICE: Final = "rename that object, or the view's struct"
 
-# With the limits of the compiler, a row of this many columns fits in a page of PostgreSQL.
 _MAX_COLUMNS: Final = 252
+"""The columns of the table behind a view. It has two internal columns, and keeps those that earlier
+builds have removed or replaced.
+
+Limit (views, columns): A build that adds a column gets a new table, and all queries of the view
+fail until it is filled.
+
+With the limits of the compiler, a row of this many columns fits in a page of PostgreSQL.
+"""
 
 # The start of the digest of a common version.
 _COMMON: Final = "common to "

@@ -100,11 +100,11 @@ from meshrt.values.structs.workflows import Run, Stream
 # The backoff before the first retry, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 600_000
-"""The delay before the retry of a step, which doubles from 1 second, unless `Workflow.retry` sets
-`delay:`.
+"""The delay before the retry of a step, or of a body's request to an unavailable entity. It doubles
+from 1 second, unless `Workflow.retry` sets `delay:`.
 
 Limit (workflows, milliseconds): The delay stops growing. Each delay is shortened by a random part
-of up to half.
+of up to half. A request to an entity is retried without a limit.
 """
 
 # The bytes of uncommitted entries at which they are committed without another operation.

@@ -24,20 +24,28 @@ _PATIENCE: Final = 600.0
 """The time by which a Python call that cannot be stopped may outlast its step's timeout.
 
 Limit (workflows, seconds): The run is blocked. Until then, the retry waits for the call to return.
+
+An isolated attempt and a step with a thread wait as long for each other. For an attempt without a
+timeout, that time counts from its start.
 """
 
 _MAX_EXCUSED_STALLS: Final = 16
-"""The attempts of a step without a Python thread in which a stall of its node can be blamed on
-another step's thread.
-
-Limit (workflows, attempts): Each further stall counts as a crash of the run.
+"""The attempts of a step without a Python thread in which a stall of its node is blamed on another
+step's thread. In a later attempt, a stall counts as a crash of the run.
 
 Such a step can also stall its node, with a `:here` call or through another process.
 """
 
-# The shortest and the longest postponement, in seconds.
+# The shortest postponement, in seconds.
 _MIN_DELAY: Final = 1.0
+
 _MAX_DELAY: Final = 30.0
+"""The interval at which the retry of a step checks whether the Python call of the previous attempt
+has returned. It grows from 1 second.
+
+Limit (workflows, seconds): The interval stops growing. The retry can start this long after the call
+has returned.
+"""
 
 # The postponement of a step that an isolated attempt excludes.
 _EXCLUSION_MS: Final = 5000

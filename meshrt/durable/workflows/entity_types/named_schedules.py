@@ -46,7 +46,8 @@ _TIMER: Final = b"tick"
 # The shortest wait of a due slot for a host of its workflow, in milliseconds.
 _MIN_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 3_600_000
-"""The delay between the tries of a due named schedule whose workflow no node has.
+"""The delay between the attempts to start the run of a named schedule while no node has its
+workflow.
 
 Limit (queues, milliseconds): The delay stops growing. The run stays due until a node has the
 workflow, or the next time of the schedule replaces it.

@@ -90,6 +90,8 @@ that does not exist. They take about a minute.
 Limit (workflows, attempts): The request is set aside, and `meshc entities failed` lists it.
 
 A stored request may overtake the start of its run. Any later run with that id is unrelated.
+
+A stored start that conflicts with an existing run is set aside after one attempt.
 """
 
 # The characters of the list of unread signals in a line of the log.

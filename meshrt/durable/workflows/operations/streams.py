@@ -27,8 +27,13 @@ from meshrt.values.structs.workflows import Run, Stream
 Events = tuple[tuple[tuple[int, Any], ...], Any]
 """Some offsets with their `StreamEvent`s, and the `Result` that ends the reading, or None."""
 
-# The milliseconds after which a reader checks that a silent run can still be reached.
 _POLL_TIME: Final = 30_000
+"""The time without an event after which the reader of a stream checks that it can reach the run,
+and the timeout of that check.
+
+Limit (streams, milliseconds): If the check fails, the read times out, even if its own timeout is
+longer.
+"""
 
 _ENDS: Final = {
     COMPLETED: Ok(None),

@@ -132,10 +132,10 @@ _MAX_INLINE_RESULT: Final = 16 << 10
 _READING_TIME: Final = 60_000
 
 _MAX_OUTAGES: Final = 16
-"""The times that a run can lose its node to an outage of the store during one operation, such as a
-step.
+"""The outages of the store that may cost a run its node during one operation, such as a step,
+without counting as crashes.
 
-Limit (workflows, losses): Each further loss counts as a crash of the run.
+Limit (workflows, outages): Each further one counts towards the crashes that block a run.
 
 A crash can itself cause an outage, for example if a proxy of the database restarts with the node.
 """

@@ -55,9 +55,16 @@ _BUCKETS: Final = 32
 # The number of unused permits that a value may have beyond those of its running steps.
 _WINDOW: Final = 32
 
-# The shortest and the longest time between two audits of a holder, in milliseconds.
+# The shortest time between two audits of a holder, in milliseconds.
 _MIN_AUDIT_INTERVAL: Final = 60_000
+
 _MAX_AUDIT_INTERVAL: Final = 960_000
+"""The interval at which a step's queue checks that the runs which fill its `concurrency:` still
+exist. It grows from 1 minute.
+
+Limit (queues, milliseconds): The interval stops growing. A deleted run frees its place at the
+second check after its deletion.
+"""
 
 _MAX_VALUE: Final = 200
 """The `per:` value of a step that `meshc workflows queues` shows.

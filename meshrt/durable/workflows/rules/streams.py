@@ -24,7 +24,8 @@ from meshrt.durable.workflows.rules.record import Failures, Record, StreamCount,
 from meshrt.durable.workflows.rules.requests import Request
 
 MAX_NAMES_SIZE: Final = 4000
-"""The names and types of a run's streams, plus 40 bytes for each. About 60 streams fit.
+"""The streams of one run. Each counts the size of its name and its type, plus 40 bytes, so about 60
+fit.
 
 Limit (streams, bytes): `Workflow.emit` panics for a further stream.
 
