@@ -53,8 +53,9 @@ _DETAILS = {
     "queues": (
         "The runs in a queue of the kind `workflow` wait for a slot, those of a `role` for a slot "
         "on a node with that role, and those of a `step` for its limits or its pause. `keys` "
-        "counts the per: values that have a waiting run. The command reads the index entry of each "
-        "queued run."
+        "counts the per: values that have a waiting run, and `deepest_keys` lists those with the "
+        "most. With --json, the longest wait is `oldest_wait_ms`, and its start is `since`. The "
+        "command reads the index entry of each queued run."
     ),
     "pause": "The name must belong to a running build, or to the build that started last.",
     "unpause": "Like `limit --reset`, it also accepts a name that a deployment has removed.",
