@@ -157,7 +157,8 @@ def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterato
 def mesh_client(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ClientCluster]:
     """Provide a `ClientCluster` for one test. The pytest process becomes its client.
 
-    The nodes share an empty temporary store for their entities.
+    The nodes share an empty temporary store for their entities. Unlike `mesh`, they need all Python
+    packages and settings of the project, so set its environment variables before `start`.
     """
     windows.fail_without_posix("the fixture `mesh_client`")
     from meshc.pytest_plugin.cluster import ClientCluster

@@ -155,8 +155,8 @@ def random_hex(count: int) -> str:
 def hash_password(password: Data) -> str:
     """Hash a password for storage, with Argon2id (RFC 9106) and a random salt.
 
-    The result is a PHC string, which contains the parameters. It takes 64 MiB and about 0.2 seconds
-    in a thread, while other processes continue.
+    The result is a PHC string, which contains the parameters, so other Argon2 libraries can verify
+    it. The call takes 64 MiB and about 0.2 seconds in a thread, while other processes continue.
 
     Example: let stored_hash = Crypto.hash_password("secret")
     """

@@ -16,6 +16,9 @@ def break_() -> None:
     environment variable `PYTHONBREAKPOINT` is `0`. A program that uses this function is compiled
     without the optimizer.
 
+    In pdb, `p name` prints a value, `w` prints the call stack, `n` steps to the next line, `s`
+    steps into a call, `b main.mpl:10` sets a breakpoint, and `c` continues.
+
     Example: Debug.break()
     """
     hooked = sys.breakpointhook is not sys.__breakpointhook__ or PYTHONBREAKPOINT.is_set()

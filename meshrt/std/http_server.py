@@ -193,7 +193,8 @@ def watch(
 
     The route must be safe to repeat. Once a minute, the server passes the request through the
     middleware and the handler again, without logging it. The connection stays open after the same
-    watch with any `as:` value, a 5xx or a panic. Any other response closes it.
+    watch with any `as:` value, a 5xx or a panic, which is reported as usual. Any other response
+    closes it. Each repetition runs in a process of its own.
 
     The status is 403 if the request comes from a page of another origin. `options:` takes origins
     and subprotocols from `Ws.options`. If the watch panics or its value contains NaN or an
@@ -210,7 +211,13 @@ def watch_script(request: Request) -> Response:
 
     The module exports `watch(url, onValue, onStatus)`, which reconnects until a request gets a 4xx
     other than 408 and 429, and `post(url, body)`, which sends requests in order and repeats them
-    with an `Idempotency-Key`. In both, an `Int` from 2^53 on is a `BigInt`.
+    with an `Idempotency-Key`. In both, an `Int` from 2^53 on is a `BigInt`. The module has no
+    dependencies, has JSDoc types, and also works over plain HTTP.
+
+    Each value of `watch` shares its unchanged objects and arrays with the previous one, so React
+    and similar libraries can skip those parts. `watch` disconnects when the user leaves the page,
+    and connects again if the browser restores it. `post` copies its body, so later changes of the
+    object have no effect.
 
     Example: HTTP.on_get(router, "/watch.js", HTTP.watch_script)
     """

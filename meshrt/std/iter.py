@@ -337,8 +337,9 @@ def batch(source: Any, ms: int) -> Iter:
     exhausted. If the consumer is busy, the list keeps growing up to that size, and then the source
     waits. When the first list is requested, a job starts to read the source, so a stalled source
     does not delay a list. The job stops when the consumer exits or drops the iterator, and the
-    elements that it has read ahead are discarded. If the source panics, the consumer gets the
-    earlier elements and then the same panic. Panics if `ms` is negative.
+    elements that it has read ahead are discarded. If a step has requested the first list, the job
+    also stops when that step returns, fails or is interrupted. If the source panics, the consumer
+    gets the earlier elements and then the same panic. Panics if `ms` is negative.
 
     Cost: O(1), then O(1) for each element that it reads.
 

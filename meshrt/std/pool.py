@@ -25,8 +25,9 @@ def open_(
 
     A connection that has been idle for 5 seconds gets a health check before use. If the server has
     not answered after one second, or after a quarter of the timeout if that is shorter, the pool
-    opens a replacement, and closes the connections that have been idle for longer. If that fails,
-    it waits for the check until the timeout, so a slow server keeps its connections.
+    opens a replacement. If the check is still unanswered then, it also closes the connections that
+    have been idle for longer. If no replacement opens, the pool waits for the check until the
+    timeout, so a slow server keeps its connections.
 
     Example: let pool = Pool.open("sqlite::memory:", 1, 1, 1000)?
     """

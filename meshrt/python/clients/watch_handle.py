@@ -152,6 +152,7 @@ class WatchHandle[T](_Subscribable[T]):
     It is an iterator and a context manager, both also in the async form. It subscribes when it is
     first read or entered, and until it is closed or garbage-collected. The iterator yields the
     current value, and then the latest one whenever that differs. A cancelled read loses nothing.
+    After the first value, a client receives only the changes, and only when it reads the next one.
 
     A read waits during an outage, and for a build that has the watch. It can raise:
 

@@ -28,7 +28,8 @@ class Step:
     """One attempt of a step. Any thread may use it.
 
     Attributes:
-        attempt: The number of the attempt, from 1. Interrupted attempts count too.
+        attempt: The number of the attempt, from 1, as `Workflow.attempt_number` returns it. It is
+            greater in each later attempt, also after a crash or a deployment.
     """
 
     attempt: int
