@@ -53,10 +53,10 @@ if _IS_TRACING:
     from meshrt.cluster.remote.spans import traced_function
 
 DRAIN_SHARE: Final = 0.8
-"""The time in which a stopping node moves its sharded keys, and finishes the functions of
-`Node.call` and `Node.map`.
+"""The time in which a stopping node moves its sharded keys, and waits for the processes that
+they have started and for the functions of `Node.call` and `Node.map`.
 
-Limit (clusters, of the shutdown timeout): The functions are stopped, and keys that have not moved
+Limit (clusters, of the shutdown timeout): Unfinished work is stopped, and keys that have not moved
 lose their state. `MESH_SHUTDOWN_TIMEOUT_MS` sets that timeout.
 
 The later steps of the shutdown need the rest.

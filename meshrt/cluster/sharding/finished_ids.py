@@ -26,12 +26,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 
 MAX_IDS: Final = 1000
-"""The `id:` values that a key remembers beyond five minutes. It keeps the newest ones.
+"""The `id:` values that a key remembers beyond five minutes. It also keeps at least this many
+calls with an id open for a later reply after their callers have left. It keeps the newest ones.
 
-Limit (sharded services, ids): A request with a forgotten id runs again.
-
-A key also keeps at least this many unanswered calls with an id after their callers have stopped
-waiting (`request_ids`).
+Limit (sharded services, ids): A request with a forgotten id runs again. The repetition of a call
+that is no longer open fails.
 """
 
 YOUNG_SECONDS: Final = 300
