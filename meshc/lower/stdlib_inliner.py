@@ -1,7 +1,7 @@
 """Inlining of standard library functions whose body is a single expression.
 
-For example, `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and `String.contains(text, part)` becomes
-`part in text`.
+For example, `String.contains(text, part)` becomes `part in text`. A few functions, such as
+`Map.get_or`, have their own rules in `meshc.lower.expressions.calls`.
 
 The expression is parsed from the function's own source, and the arguments are substituted for its
 parameters. If the substitution would not evaluate the arguments exactly once and in order, the call

@@ -11,8 +11,9 @@ returns the function itself, so it adds no call overhead. The docstring is the u
 Empty lines separate its paragraphs, and its first sentence is the summary.
 
 A signature is a Mesh type in which single upper-case letters are type variables. Bounds such as
-`where T: Eq` may follow (`Number` covers Int, Float and Decimal). An overload with a different
-arity is registered as `Module.function/arity`, as in `List.sort/1`.
+`where T: Eq` may follow (`Number` covers Int, Float and Decimal). The type `Tuple` accepts every
+tuple. An overload with a different arity is registered as `Module.function/arity`, as in
+`List.sort/1`.
 
 Python parameters with a default value follow the parameters of the Mesh signature. The compiler
 fills them in from the bounds: `encode` for `T: ToJson`, `decode` for `T: FromJson` and the printed

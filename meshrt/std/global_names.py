@@ -15,7 +15,8 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
     Returns 0 once every node knows the name. Returns 1 if the name is empty or taken, or if the
     process has exited. Returns 2 if the outcome is unknown because a majority of the nodes did not
     reply. Each side of a network partition can register the name, so use `Lease.hold` as a lock.
-    When the sides reconnect, the newer holder gets the exit signal `"global_conflict"`.
+    When the sides reconnect, the newer holder gets the exit signal `"global_conflict"`. Panics in a
+    client.
 
     Kept for compatibility. Use `Name.register`, which checks the type of the process.
 
@@ -42,7 +43,7 @@ def unregister(me: Process, name: str) -> Generator[Any, Any, int]:
     """Remove a global name, whichever node its process runs on.
 
     Returns 0 once all connected nodes have removed it, 1 if the name is not registered, and 2 if
-    the process's node does not reply.
+    the process's node does not reply. Panics in a client.
 
     Kept for compatibility. Use `Name.unregister`, which checks the type of the process.
 

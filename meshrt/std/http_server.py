@@ -388,8 +388,9 @@ def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> 
     """Wrap a route handler so that any node of the cluster can run it (for compatibility).
 
     Write `HTTP.clustered(handler)` or `HTTP.clustered(count, handler)` directly in the route. If a
-    node is lost, the request fails over to another one, up to `count` nodes in total (2 by
-    default). The handler must be a public function. A program that is not a node runs it locally.
+    node is lost during a request, another one runs the handler again, up to `count` nodes in total
+    (2 by default). With a `count` of 1, the handler runs at most once. It must be a public
+    function. A program that is not a node runs it locally.
 
     Kept for compatibility. Use a plain handler, and put a load balancer before the nodes.
 

@@ -1,4 +1,7 @@
-"""`Orm`: builders for the SQL text of simple statements, which they do not execute."""
+"""`Orm`: builders for the SQL text of simple statements, which they do not execute.
+
+The builders quote the names of tables and columns.
+"""
 
 from meshrt.library.functions import mesh
 from meshrt.sql import orm

@@ -4,6 +4,8 @@ A small amount of output is buffered, so that a brief delay does not block the s
 the sender is parked until the buffer is flushed. A sender that cannot be parked (see
 `meshrt.process.scheduling.parking`) continues, and the peer is disconnected if the buffer exceeds a
 hard limit.
+
+A sender rarely has to wait, so `Ws.send` parks instead of being a suspending function.
 """
 
 from collections.abc import Generator

@@ -2,7 +2,8 @@
 
 A seed determines its input. Half of the inputs come from the type-directed generator, and some of
 those are split into modules. A few come from the generators of the differential tests, and the rest
-are mutants.
+are mutants. The mutant of a test program also depends on the contents of `tests/programs`, so its
+seed may yield another input after a change there.
 
 In some programs the generator makes a deliberate mistake, such as an impl whose signature differs
 slightly from its interface. The compiler may reject such a program or a mutant, but if it accepts
