@@ -30,7 +30,8 @@ def await_(me: Process, job: Pid) -> Generator[Any, Any, Any]:
     """Wait for a job that the calling process started, and return its result.
 
     Returns `Ok(value)`, or `Err(reason)` if the job crashed. A result can be retrieved only once. A
-    second call, or a pid that is not a job, returns `Err("noproc")`.
+    second call, or a pid that is not a job, returns `Err("noproc")`. The wait has no timeout,
+    unlike that of `Job.await_timeout`.
 
     Example: let job = Job.async(fn -> List.sort([2, 1]) end)
              Job.await(job)  # => Ok([1, 2])
