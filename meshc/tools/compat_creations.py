@@ -6,6 +6,13 @@ value can reach a state through any number of calls and messages, so all code co
 * code that only the `init` of an entity or a sharded service reaches, because it replaces nothing;
 * code that only an `upgrade` reaches, unless the old state can contain the struct;
 * a literal that continues the state (`meshc.types.durable.continued_states`).
+
+Only the build without a field matters: the old one for an added field, and the new one for a
+removed field. A store does not record this list, so the check at start-up ignores it, and `meshc
+compat NEW` assumes that a live member has such code.
+
+The analysis applies the rules of the current compiler to both programs. That is sound, because an
+executable of 0.6.0, whose literals keep nothing, cannot join the cluster of a later release.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

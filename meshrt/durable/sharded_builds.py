@@ -48,7 +48,7 @@ stored there as an entity.
 
 Limit (sharded services, seconds): The program starts without that check.
 
-The first key waits for the check. Sharded services do not otherwise depend on the store.
+The first key waits for the check. Sharded services must stay available without a store.
 """
 
 

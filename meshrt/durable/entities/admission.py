@@ -9,6 +9,8 @@ A call's default timeout restarts while a step makes progress, so that a script 
 search. A member that imports a module late keeps its shards, and its finished turns wait. A program
 does not exit normally before its admission is decided. The store of a test has only one build, so
 it skips the check of the schema.
+
+A program that exits before its entity runtime starts is not checked, and has written nothing.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence

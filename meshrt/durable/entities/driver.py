@@ -471,7 +471,10 @@ class Driver:
         return is_announced
 
     def _large_memory(self) -> int:
-        """Estimate the memory of the large entities, so that an activation causes no full pause."""
+        """Estimate the memory of the large entities, so that an activation causes no full pause.
+
+        The new objects would double the memory, and so cause a full collection that finds nothing.
+        """
         return _MEMORY_FACTOR * sum([entity.size for entity in self.host.owner.cache.large])
 
     def synchronize(self) -> None:

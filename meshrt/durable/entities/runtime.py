@@ -222,7 +222,11 @@ def current_driver() -> Driver:
 
 
 def _refuses_default_store() -> bool:
-    """Stop a built program that has no store and no place for one. Return whether it did."""
+    """Stop a built program that has no store and no place for one. Return whether it did.
+
+    A program that will host entity types stops before `main`. One that has only leases, or that may
+    become a client, stops when it needs the store.
+    """
     if text := opening.missing_location():
         _on_refused(text)
     return bool(text)

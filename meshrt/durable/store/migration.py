@@ -18,7 +18,11 @@ their search for evidence. Its migration rewrites no row, because a checksum cov
 if there is one.
 
 CockroachDB cannot mix DDL and writes, so the distributed store migrates in repeatable steps, and
-raises the version last. The next program finishes an interrupted migration.
+raises the version last. The next program finishes an interrupted migration. The tests run these
+steps only on PostgreSQL.
+
+Only a member and an import write pages, and neither can do so in schema 6. A join fails there,
+because it names a column that the migration adds, and an import refuses such a store.
 """
 
 from collections.abc import Awaitable, Callable

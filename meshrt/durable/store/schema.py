@@ -30,6 +30,10 @@ package name at each join and after each failure, so a program never continues o
 Keys are bytes in the natural order of the keys, so they can contain NUL and no collation affects
 them. The indexes of messages let a member read neither future timers nor those of other members. No
 index covers a column that a normal update of a state changes.
+
+Timers have three indexes. The poll reads one entry of each type by due time, scans and counts go by
+shard and due time, and a fetch goes by key. The queries of workflows select journal rows by the
+type of a run or by the form of a stream's name, so they never see the page of a large state.
 """
 
 import secrets

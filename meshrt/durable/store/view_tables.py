@@ -6,6 +6,11 @@ version. The table's columns have prefixes, so that none collides with `key` or 
 The table keeps a removed column, which no relation shows. A row keeps its old value there until the
 next commit of its state, which resets every column that the writing version lacks. A version gets a
 table of its own if the shared one would have too many columns, or if the key's type differs.
+
+A commit writes the row in the statement that writes the state, so a view adds no round trip. SQLite
+and PostgreSQL leave a row alone if its values are unchanged. Only commits write rows, except that
+`meshc entities delete` removes those of a shard without an owner. A load reads neither the row nor
+the state's mark.
 """
 
 import hashlib

@@ -2,6 +2,9 @@
 
 A workflow is *absent* once it has had no host for so long that the steps of an evicted member have
 stopped. That time also covers a new host that this node has not seen yet.
+
+A body's request to an absent workflow fails at once, and the run waits for its retry without a
+slot.
 """
 
 from math import inf

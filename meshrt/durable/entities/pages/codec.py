@@ -2,6 +2,8 @@
 
 An attempt to serialize a value gives up after a number of items, so a test whether a value is small
 never takes long. The encoder runs no code of the program, and only the scheduler's thread uses it.
+
+`PAGE_BYTES` has not been tuned: no other size of a page has been measured.
 """
 
 from collections.abc import Callable, Sized

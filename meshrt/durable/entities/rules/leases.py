@@ -14,6 +14,9 @@ The rules perform no I/O, and all times are monotonic seconds.
 A winner does not release the claim during its wait, because the next holder would then start too
 early. A claim is released only after its body is quiescent, and each body gets a new epoch. No
 local contender starts before that, even after the node has joined under a new member id.
+
+A member that leaves before a body is quiescent deletes its row without releasing the claim, so the
+next holder waits.
 """
 
 from collections import deque

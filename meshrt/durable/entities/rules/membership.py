@@ -11,6 +11,10 @@ members are *isolated*.
 A member lists another as unreachable one lease after the loss of their connection, or at once if
 they were never connected. A program that waits to join allows the whole lease to each member that
 it has seen commit, and an isolated member allows it to all.
+
+An announced pause protects a member only while it stays connected. A garbage collection that
+outlasts the cluster's tick time closes the connection, so the member is evicted despite its
+announcement.
 """
 
 from collections import Counter

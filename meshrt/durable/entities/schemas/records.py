@@ -12,6 +12,10 @@ same time, the second is checked against the first.
 
 A damaged record is ignored with a warning, so the check misses the conflicts with that build. A
 start of the record's own build repairs it.
+
+A build that changes no stored type, handler, view, workflow, step or signal has the schema of its
+predecessor, and adds no record. A start on a store with only its own record takes one read and one
+write. Each further record must be compared with the build.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -10,6 +10,10 @@ The next start is therefore refused again, and the earlier build can return.
 
 The check puts the keys of removed fields whose names were used again into `RETIRED_FIELDS`, so that
 the decoder keeps them as unknown fields.
+
+A node is checked like a new one when it joins again after an eviction, and when `meshc repl` loads
+a changed module into it. It stops if another build has since written data that it cannot read. A
+build is also refused if the database reports damage in the rows that the check must search.
 """
 
 import time

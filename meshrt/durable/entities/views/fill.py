@@ -2,6 +2,10 @@
 
 A fill begins when no commit can make a row stale. That holds as long as the view's generation stays
 the same, so a page without stale rows never needs to be read again.
+
+An entity whose state is unreadable, or whose `view` panics, is logged and recorded. In a complete
+view, it keeps the row that the other build has written. A call that repairs or deletes it lets the
+next pass finish the fill.
 """
 
 from typing import Final

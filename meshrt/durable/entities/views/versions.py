@@ -10,6 +10,10 @@ A version that no member writes is *retired* when a member's version is complete
 opposed. Otherwise it stays for `RETENTION`, so that a short rollback fills only the touched rows.
 It also stays while the relation shows it and a member needs that name, so that the next publication
 keeps the grants. The view of a type that no program hosts stays complete.
+
+A version that changes only the code inherits at once, and both versions are then mixed. The
+relation needs no change until the fill has finished. A member removes a retired version if it
+opposes or covers it. The table is dropped with its last version.
 """
 
 from collections.abc import Sequence

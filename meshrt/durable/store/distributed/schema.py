@@ -9,6 +9,8 @@ features:
 * A flag replaces the condition of a partial index. See `adapted`.
 
 There are no foreign keys, because an eviction changes the dependent rows itself.
+
+The table of a view's failures has no bucket, because only a fill writes it.
 """
 
 import hashlib

@@ -2,6 +2,9 @@
 
 Each is a statement with `CONCURRENTLY` on a connection of its own. The server finishes it even if
 the program exits. An interrupted one leaves an invalid index, which a later step drops.
+
+All builds share the table. Once it has an index, PostgreSQL therefore also rejects a value that is
+too large for that index from a build that does not declare it.
 """
 
 import secrets

@@ -4,6 +4,8 @@ A node that is paused in the middle of a transaction would hold the write lock a
 nodes. The child has its own process group, so it keeps running. It reads a whole request before it
 takes the lock, and releases the lock before it replies.
 
+The file has a write-ahead log with `synchronous = FULL`, and only its owner can read it.
+
 Requests and replies are `marshal` data with a length prefix. A list of steps has no reply, and
 belongs to the next request. This module imports little, so that the child starts quickly.
 """

@@ -2,6 +2,11 @@
 
 The outcome of an operation waits in memory until the body has reached the next operation that has
 an effect or waits. One advance (`rules.lifecycle`) then commits the outcome and begins that one.
+
+A panic that leaves the body drops the entry of the operation that has failed, so that a resumption
+tries it again. A panic of a compensation drops no entry of the body. Only a forced cancellation
+stops the compensations. It kills the step, or else the body, and the attempt finishes the run in
+the slot that it has.
 """
 
 import random

@@ -2,6 +2,10 @@
 
 A body is deterministic, so it requests the same operations in the same order whenever it receives
 the same outcomes. Replay checks that, and never returns the outcome of one operation to another.
+
+The digests of two builds are compared by the optional fields that they share. If each has a field
+that the other lacks, one may have been renamed. The digests then match only while the outline of
+the body is unchanged.
 """
 
 import zlib

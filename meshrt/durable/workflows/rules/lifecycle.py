@@ -22,6 +22,9 @@ counts as having one if the compiler has found `Workflow.on_failure` in its work
 The wait of a cancelled run for its children is not in the journal. The record names one
 `awaited_child`, which notifies it when it finishes, but not when it blocks. The next attempt asks
 the index for another child before it reads the journal, so all children together cost one replay.
+
+A parent can use the id of an expired child again, which starts a new run. No retention time can
+therefore make a later round skip its work.
 """
 
 from collections.abc import Iterable, Sequence

@@ -128,7 +128,10 @@ def tick(name: str, state: NamedSchedule, now: int) -> list[Start]:
 def redefine(
     name: str, state: NamedSchedule, request: SetSchedule, arrival: int, now: int
 ) -> list[Start]:
-    """Put a valid request into effect from `arrival` on. Otherwise this is like `tick`."""
+    """Put a valid request into effect from `arrival` on. Otherwise this is like `tick`.
+
+    A slot that is due under the old definition is handled first.
+    """
     starts = []
     old = state.request
     if state.slots:

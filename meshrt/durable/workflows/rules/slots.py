@@ -24,6 +24,9 @@ priority decides between the lanes, then the need for a role, and then the time.
 In a program with a `per:` step, a new run that finds no slot gets a *brief* one beyond the limit,
 in which it only reaches its first queue. A burst of starts would otherwise fill the lane before
 their values are known.
+
+An attempt also releases its slot before a step for a role that its node does not serve, and before
+any operation while its workflow is paused.
 """
 
 from collections import Counter
