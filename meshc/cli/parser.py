@@ -135,5 +135,6 @@ def add_jobs(parser: Parser) -> None:
         type=whole_number("a number of files", 1000),
         default=0,
         metavar="N",
-        help="run N test files or simulation seeds in parallel (default: 1 file, 1 seed per core)",
+        help="run N test files or simulation seeds in parallel; files that run in parallel get "
+        "equal shares of the N seeds (default: 1 file, 1 seed per core)",
     )

@@ -8,7 +8,8 @@ lazy from meshc.cli.commands.call import call
 HELP = "call an entity, a service or a workflow of a running cluster"
 DESCRIPTION = (
     "Send one request to a running cluster, and print the result as JSON. Without a TARGET, list "
-    "the handlers and workflows of the project. Example: meshc call Order.place order-17 12000"
+    "the handlers, watches and workflows of the project with their parameters. Example: meshc call "
+    "Order.place order-17 12000"
 )
 
 _MILLISECONDS = whole_number("a positive number of milliseconds", 10**15)
@@ -17,8 +18,14 @@ _MILLISECONDS = whole_number("a positive number of milliseconds", 10**15)
 def add_options(parser: Parser) -> None:
     parser.usage = "meshc call [OPTIONS] [TARGET [ARGUMENT...]]"
     parser.epilog = (
-        "exit status: 0 success, 1 failure without effect, 2 usage error, 3 the result is an Err, "
-        "4 unknown outcome, 5 the run has no result, 130 interrupted with an unknown outcome"
+        "A token in $MESH_TOKEN or $MESH_TOKEN_FILE takes precedence over a cookie in the "
+        "environment, but not over --cookie or --cookie-file.\n\n"
+        "The exit status is 0 for success, 2 for a usage error, and 3 if the result is an Err. It "
+        "is 1 if the request has had no effect, as when no node was reachable or an entity's "
+        "handler panicked. It is 4 if the request may have taken effect, as after a timeout or the "
+        "crash of a service. You can then safely repeat the start of a run, or a request with the "
+        "same --id. It is 5 if the awaited run is unfinished, blocked, cancelled or missing. After "
+        "Ctrl-C it is 130, and a request that was sent may still take effect."
     )
     parser.add_argument(
         "target",
@@ -34,7 +41,8 @@ def add_options(parser: Parser) -> None:
         type=unicode_text,
         help="the key or the run's id, and then the arguments, each as JSON; a String "
         "needs no quotes unless it is empty, starts with a quote or a hyphen, or is null for a "
-        "String?; - reads standard input; put -- before an argument such as -1e5",
+        "String?; - reads standard input without its final newline; put -- before an argument "
+        "such as -1e5; `Order.keys null 100` lists the first 100 keys of an entity type",
     )
     parser.add_argument(
         "--project",

@@ -15,8 +15,8 @@ def add_options(parser: Parser) -> None:
         "action",
         metavar="status|continuity|diagnostics",
         choices=["status", "continuity", "diagnostics"],
-        help="status: peers, connections and global names; continuity: records of clustered work; "
-        "diagnostics: recent events of clustered work",
+        help="status: peers, connections and global names; continuity: records of clustered work, "
+        "in the order of their keys; diagnostics: recent events of clustered work, newest first",
     )
     parser.add_argument("target", metavar="NODE", help="name@host:port, or a forwarded host:port")
     parser.add_argument(
@@ -30,7 +30,9 @@ def add_options(parser: Parser) -> None:
     )
     add_cookie(parser)
     add_timeout(parser)
-    parser.add_argument("--json", action="store_true", help="print JSON")
+    parser.add_argument(
+        "--json", action="store_true", help="print one JSON object, or one per line with --watch"
+    )
     parser.add_argument(
         "--watch",
         nargs="?",

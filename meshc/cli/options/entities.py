@@ -34,10 +34,13 @@ _DETAILS = {
     "views": "The output also counts the rows that another build has written (`other_build`), and "
     "names the nodes whose builds differ and any other obstacle. The exit status is 1 if the fill "
     "has failed for an entity.",
-    "retry": "Pass a filter or --all. The command does not wait for the handlers.",
+    "retry": "Pass a filter or --all. The command does not wait for the handlers. A message that "
+    "was set aside is set aside again if it crashes its node once more.",
     "discard": "Pass a filter or --all. `discarded` is less than `selected` if the program has "
     "handled some of the messages first.",
-    "delete": "The exit status is 1 if an entity is kept, which the output lists under `failed`.",
+    "delete": "With --yes, an entity that changes during the command is deleted too, unless it no "
+    "longer matches --state-type. The exit status is 1 if an entity is kept, which the output "
+    "lists under `failed`.",
     "upgrade": "The exit status is 1 if an owner could not upgrade a state. You can interrupt the "
     "command and run it again.",
     "set-package": "Stop the old program first.",
@@ -146,7 +149,7 @@ def _add_message_filters(action: Parser, name: str) -> None:
         "changed",
     )
     for option, metavar, text in (
-        ("--handler", "NAME", "select the messages for this handler, such as add_item"),
+        ("--handler", "NAME", "select the messages for this handler, as add_item for AddItem"),
         ("--timer", "NAME", "select the timers with this name"),
         ("--error", "TEXT", "select the messages whose last error contains TEXT (case matters)"),
     ):

@@ -9,7 +9,8 @@ HELP = "apply or roll back database migrations"
 DESCRIPTION = (
     "Manage the migrations in DIR/migrations. `up` (the default) applies pending migrations, "
     "`down` rolls back the last one, `status` lists them, and `generate` creates a new one. "
-    "$DATABASE_URL specifies the database. DIR defaults to the current directory."
+    "$DATABASE_URL specifies the database as for `Pool.open`, such as sqlite:todo.db. DIR defaults "
+    "to the current directory."
 )
 
 

@@ -22,15 +22,19 @@ _ACTIONS = {
 }
 _DETAILS = {
     "export": "The program can keep running. FILE appears only when it is complete, and only its "
-    "owner can read it. After SIGKILL, a file .mesh-*.tmp remains beside it. The memory use "
-    "depends on the largest row, and not on the number of rows.",
+    "owner can read it. After SIGKILL, a file .mesh-*.tmp remains beside it. Like `import` and "
+    "`verify`, the command needs a constant amount of memory plus up to eight times the size of "
+    "the largest row, however many rows there are.",
     "import": "The command refuses a file that is truncated, edited or from an unsupported "
     "version, and a store that has data, belongs to another package or is in use. A node that "
     "starts during an import waits for it, or on distributed SQL refuses the store.",
     "verify": "Each finding has its table, its key and the reason. The exit status is 1 if there "
-    "is any. The count `journal` includes the pages of large states.",
-    "check": "The exit status is 0 if all checks pass, 1 if one fails or they cannot run, and 2 "
-    "for an invalid URL.",
+    "is any. A state of an old type needs an `upgrade`, and a cast or a timer needs a handler with "
+    "its types. A gap in the journal of a run is found only by `meshc workflows check`. The count "
+    "`journal` includes the pages of large states.",
+    "check": "The checks take seconds on SQLite and PostgreSQL, and a minute or more on "
+    "distributed SQL. The exit status is 0 if all checks pass, 1 if one fails or they cannot run, "
+    "and 2 for an invalid URL.",
 }
 
 

@@ -66,7 +66,10 @@ _DETAILS = {
     "check": (
         "It covers blocked runs and unhandled starts and signals too, and exits with status 1 if "
         "it finds a changed operation, compensation or type, a missing workflow, a panic, a "
-        "timeout or damaged data. It also says whether each patch can be retired further. "
+        "timeout or damaged data. For an unread signal that the build cannot read, keep its old "
+        "type, or give the new type another name. For damaged data, restore the store, or cancel "
+        "or delete the run. The command also says whether each patch can be retired further, and "
+        "--json has the `versions` of the workflows, which `show` prints for a run. "
         "`meshc compat` compares the stored types. The command only reads the store. It runs no "
         "step, handler or `main`, imports no Python package, and evaluates only the top-level "
         "values that a body can read, so it needs no setting other than $MESH_STORE."
