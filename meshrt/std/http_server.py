@@ -230,7 +230,8 @@ def idempotency_key(request: Request, user: object) -> str:
 
     Pass it as the `id:` of a call or a cast, or to `Workflow.start`, so that a repeated request
     takes effect once. `user` is a stable name or number of the authenticated user, or another value
-    with `Display`. Different users never get the same id.
+    with `Display`. Different users never get the same id, so no user can block the requests of
+    another, or read their replies.
 
     The key has 1 to 255 printable ASCII characters. It may be quoted, and must be if it has a comma
     or a quote. If the header is missing, repeated or invalid, the handler stops, also inside

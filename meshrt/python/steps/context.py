@@ -65,7 +65,8 @@ class Step:
             connection: A connection of psycopg 3, SQLAlchemy, Django or `sqlite3`, or a session of
                 SQLAlchemy, without an open transaction. Its database is PostgreSQL or SQLite.
             function: The work, which must use `connection`, and must not commit. Its result
-                consists of built-in values, `Decimal`, `UUID` and the types of `datetime`.
+                consists of built-in values, `Decimal`, `UUID` and the types of `datetime`, so
+                return a primary key instead of a model.
 
         If the commit fails, this method raises an exception that fails the attempt. Do not catch
         it, because only the next attempt can find out whether the commit was applied.
