@@ -1,6 +1,9 @@
 """The fault window: the time in which a fault excuses a failed call or an error exit.
 
 It is open while any fault is in force, and for the time in which a cluster recovers afterwards.
+
+A machine that is down, stopping or paused is a fault in force. So is a partition, a cut or an
+outage until it heals. A delay or a drop is in force only once it has hit an operation.
 """
 
 from math import inf

@@ -123,6 +123,7 @@ def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> R
         sim.record("", "clock", f"short timeouts: {settings_text(options.timeouts)}")
     random.seed(options.seed)
     # In production, other node names would place the keys differently. Seed 0 has no salt.
+    # Two keys of one shard stay together in every seed.
     HASHING.salt = (options.seed % 2**128).to_bytes(16)
     # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.
     gc.disable()

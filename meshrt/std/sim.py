@@ -98,8 +98,8 @@ def external(me: Process, host: str, function: Callable[[], Any]) -> Generator[A
     Its `main` is a copy of `function`, which usually calls `HTTP.serve`. An `http` or `https` URL
     with this host and no port reaches its first server. The call waits until that server listens,
     for at most 1 virtual second. The machine is not part of the cluster, and `Sim.chaos` keeps it
-    running. Panics if `host` is taken or is not a host name, or if the function captures a pid or a
-    connection.
+    running. It starts no runs of the program's schedules. Panics if `host` is taken or is not a
+    host name, or if the function captures a pid or a connection.
 
     Example: Sim.external("bank.example", fn -> HTTP.serve(HTTP.router(), 80) end)
     """

@@ -14,7 +14,9 @@ class RunMode:
         is_debugged: Whether the program was started under a debugger.
         is_hosted: Whether a Python program has imported a Mesh package.
         is_python_worker: Whether the OS process is a Python worker of a node, or its fork server.
-        is_simulated: Whether this copy of the runtime belongs to a machine of `Sim.run`.
+        is_simulated: Whether this copy of the runtime belongs to a machine of `Sim.run`. Such a
+            copy exports no traces, measures no lag, preloads no modules, leaves the interpreter's
+            settings alone, and does not warn about a new store.
         can_start_client: Whether the loaded program has code that starts a client.
         can_serve: Whether the loaded program has code that starts a server or a node.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second

@@ -2,6 +2,9 @@
 
 A client and a node can each be the newer one. They are therefore compatible if the change from
 either to the other is not breaking.
+
+A call with an effect must be refused before it runs. Reading the result of a run has no effect, so
+the client itself refuses a result that it cannot read.
 """
 
 import json

@@ -105,6 +105,7 @@ class PlannedFault(NamedTuple):
 
     From `earliest` on, it may strike any machine at a boundary. That machine replaces `MACHINE` in
     the arguments. Otherwise it strikes `victim` at `latest`. It is repaired after `duration`.
+    A kind in `OPERATION_EVENTS` needs an operation, so it strikes at a boundary or not at all.
 
     Attributes:
         breadth: The typical number of different events that the fault lets pass.

@@ -7,8 +7,7 @@ as an eviction would, which moves its keys back to the old build. They do not if
 different state types, because an `upgrade` is one-way by design.
 
 The readiness checks are the real ones, so a build that fails its trial stalls the deployment as it
-would in production. Every seed but 0 also salts the rendezvous hash (`placement.HASHING`), which
-places the shards as other node names would. Two keys of one shard stay together.
+would in production.
 """
 
 import itertools

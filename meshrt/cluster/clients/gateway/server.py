@@ -1,8 +1,11 @@
 """The node's side of client connections.
 
 A client has no session, so the cluster's state machine never learns of it. Each request runs in a
-process of its own (`client_operations`). Nothing on the node ever waits for a client: one that is
-silent, or that does not read its replies, is disconnected.
+process of its own (`operations`). Nothing on the node ever waits for a client: one that is silent,
+or that does not read its replies, is disconnected.
+
+A node that is stopping or cut off sends its clients `Goodbye`, and rejects new ones. When a token
+expires or is revoked, its clients get `Goodbye` too, and their connections close a second later.
 """
 
 from collections import defaultdict
