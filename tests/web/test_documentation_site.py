@@ -224,11 +224,12 @@ def test_search_finds_operators_and_the_topic_of_a_question(site: Path) -> None:
 
 
 @pytest.mark.external
-def test_search_ranks_the_guide_first_and_the_internals_last(site: Path) -> None:
+def test_search_ranks_the_pages_for_users_first_and_the_internals_last(site: Path) -> None:
     # Each of these words is also the title of a page about the internals.
     for results in search(site, "cluster", "entities", "workflows", "simulation"):
         internal = [url.startswith("internals/") for url in results]
-        assert results[0].startswith("guide/") and internal[-1] and internal == sorted(internal)
+        assert results[0].startswith(("guide/", "topics/"))
+        assert internal[-1] and internal == sorted(internal)
 
 
 @pytest.mark.external

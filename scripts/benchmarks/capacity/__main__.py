@@ -1,9 +1,13 @@
 """Benchmark of capacity: ./scripts/bench capacity [--quick] [--nodes N ...] [--table NAME]
 
-It prints the tables of docs/capacity.md. Real nodes share one durable PostgreSQL store on this
-machine. Operations share commits, so their cost depends on the load. The first table therefore has
-a fixed rate with random arrivals, and the second has one node whose callers never pause. The
+It measures the work of the database for each operation. Real nodes share one PostgreSQL store on
+this machine. Operations share commits, so their cost depends on the load. The first table therefore
+has a fixed rate with random arrivals, and the second has one node whose callers never pause. The
 third has the costs of a run that appear only in an old store.
+
+Each operation takes a random order of 1 to 8 items, and a call stores it in one of 1,000 loaded
+entities. A job is a run with one step that has `concurrency: 64`. A stream has one reader and 100
+short values, 20 ms apart, so the cost of a value includes a hundredth of its run.
 
 At the fixed rate, the cost of an operation excludes the work of the idle cluster. Each statement is
 a transaction, and a commit is a transaction that writes. Storage is the growth of the tables and

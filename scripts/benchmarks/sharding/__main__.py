@@ -9,6 +9,11 @@
     move        a move of 100,000 idle keys under load, by a join and by a graceful stop
     large-move  the same with 500 keys whose states have 130 KB
 
+Keys are random strings of 12 to 24 characters, and a state is a struct of three fields. The CPU
+time of a remote call is that of both nodes, or of Ray's driver and actors. Memory is the growth of
+a node's resident memory, or the private memory of a Ray actor. A move lasts from the join or the
+signal until the last key has arrived, and fails if a key has lost its state.
+
 Rates and latencies are in wall-clock time, so the machine should be idle. `memory` and `million`
 run once, and the moves at most three times.
 Ray is included if `bench remote` would include it.

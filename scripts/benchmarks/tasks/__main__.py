@@ -2,7 +2,8 @@
 
 Each system has a driver and two workers on this machine. A measurement lasts from the inputs in the
 driver's Python code until all results are there, and the results are checked afterwards. Rates are
-per second of wall-clock time, so the machine should be idle.
+per second of wall-clock time, so the machine should be idle. Ray and Dask get all tasks at once,
+and run the same Python function for both kinds of empty task.
 """
 
 import json

@@ -4,6 +4,10 @@ A board of cards runs on one Mesh node, as a sharded service and as an entity on
 runs in FastAPI on uvicorn, with Redis from conda-forge. Both stores flush each write to disk. Edits
 are POST requests, and watchers are WebSockets without compression that appear in the presence.
 
+An edit moves or rewrites a random card of 1 to 60 words. The watchers apply and check every
+message. Each edit waits for the previous one, so no watcher skips a value, and the latency includes
+the client's time to read all sockets. Mesh pings a watcher every 30 seconds, and uvicorn every 20.
+
 The CPU time and the memory are those of the server and its store. Measuring them needs Linux.
 """
 

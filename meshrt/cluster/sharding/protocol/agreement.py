@@ -28,7 +28,10 @@ from meshrt.cluster.terms.primitives import ProtocolError
 from meshrt.cluster.wire.messages import ShardMember, ShardView
 
 KEYS_PER_STEP: Final = 1000
-"""The largest number of keys that one change of a level should move. Their calls wait for it."""
+"""The largest number of keys that one change of a level should move.
+
+Their calls wait for it. Larger steps hardly shorten a move, and lengthen its slowest call.
+"""
 
 TAKEOVER_DELAY: Final = 2.0
 """The time in which a lost node can reconnect before others take over its keys.
