@@ -53,9 +53,14 @@ EXPECTED_STDERR = {
 }
 """Patterns for the standard error of the programs in `test_readme.PAIRS`."""
 
-SESSIONS = [
-    document
-    for document, blocks in BLOCKS.items()
-    if any(block.language == "console" and "meshc " in block.text for block in blocks)
-]
+
+def _has_session(blocks: list[Block]) -> bool:
+    """A console block after an unnamed program is no session, but that program's responses."""
+    return any(
+        block.language == "console" and (before.language != "mesh" or bool(before.name))
+        for before, block in zip([*blocks[:1], *blocks], blocks, strict=False)
+    )
+
+
+SESSIONS = [document for document, blocks in BLOCKS.items() if _has_session(blocks)]
 """The documents with shell sessions, which tests/docs/test_document_sessions.py replays."""

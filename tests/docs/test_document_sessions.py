@@ -1,6 +1,6 @@
 """Tests that replay the shell sessions in the documentation.
 
-In a document that shows `meshc` commands, each block labelled `KIND FILE` is written to a shared
+In a document with a shell session, each block labelled `KIND FILE` is written to a shared
 directory. Each `console` block lists commands to run there, with their output. A command followed
 by `&` runs in the background until the end of the block, or of a document in `ONE_CLUSTER`.
 

@@ -13,7 +13,7 @@ A block's info string determines how it is checked:
 * `python NAME.py` is a file that is written next to the document's programs.
 
 `tests/docs/test_other_languages.py` checks examples and comparison tables for other languages.
-`tests/docs/test_document_sessions.py` checks documents that show `meshc` commands. Every other kind
+`tests/docs/test_document_sessions.py` checks documents with shell sessions. Every other kind
 of block has a dedicated test, and `EXECUTED` lists the documents that may contain it.
 """
 

@@ -7,7 +7,7 @@ it waits for its admission. After that, only a failed query reads the catalogue,
 a view of this build is incomplete.
 
 `*` omits a column that the relation lacks, and SQLite reads its name in double quotes as a string.
-Before and after such a query, the pool therefore selects those columns with `LIMIT 0`.
+Before and after such a query, the pool therefore selects those columns without any rows.
 """
 
 import re
