@@ -200,6 +200,7 @@ def test_search_finds_the_page_for_a_topic_or_a_name_first(site: Path) -> None:
         "superv": "guide/services.html",
         "game room": "guide/",
         "large payload": "topics/",
+        "limits": "reference/limits.html",
         "List.map": "library/List.html#List.map",
         "list.map": "library/List.html#List.map",
         "Process": "library/Process.html",
@@ -213,9 +214,11 @@ def test_search_finds_the_page_for_a_topic_or_a_name_first(site: Path) -> None:
 @pytest.mark.external
 def test_search_finds_operators_and_the_topic_of_a_question(site: Path) -> None:
     first = {
-        "|>": "guide/functions-pipes-patterns.html#pipes",
-        "?": "guide/errors.html#propagating",
-        "what does ? do": "guide/errors.html#propagating",
+        "|>": "reference/language.html#pipes",
+        "|2>": "reference/language.html#pipes",
+        "<>": "reference/language.html#operators",
+        "?": "reference/language.html#the--operator",
+        "what does ? do": "reference/language.html#the--operator",
         "how to write a watch": "topics/watches.html",
         "How do I write a test?": "topics/testing.html",
     }

@@ -10,6 +10,7 @@ const STOP_WORDS = new Set(
 const MAX_RESULTS = 12;
 const MAX_OF_ONE_PAGE = 3;
 const MAX_WITHOUT_WEIGHT = 3;
+const LANGUAGE = "reference/language.html";
 const WORD = /[\p{L}\p{N}]+/gu;
 // An operator, such as `|>`. It stands alone, since the `?` after the last word of a question is none.
 const OPERATOR = /(?<=^|\s)(?:[^\p{L}\p{N}\s]+|\|\d+>)(?=\s|$)/gu;
@@ -62,17 +63,19 @@ function rows() {
   // The row of a whole page precedes those of its headings.
   let top;
   for (const row of prepared) {
-    if (row.url.includes("#")) top.inSections += row.inText;
+    if (row.url.includes("#")) top.inSections += joined(row.text);
     else top = row;
   }
   return prepared;
 }
 
-// Returns whether the query is the name of a definition or an error, such as `List.map` or `E0014`.
+// Returns whether the query is the name of a definition, an error or a page of the reference, such
+// as `List.map`, `E0014` or "limits".
 // A plain word must also have the same case, so that "process" finds the guide before `Process`.
 function isNamed(row, query) {
   const name = row.title.replace(/(?<=^[EW]\d+):.*/, "");
   if (/[._\d]/.test(query)) return name.toLowerCase() === query.toLowerCase();
+  if (/^reference\/[^#]*$/.test(row.url)) return name.toLowerCase() === query.toLowerCase();
   return name === query && /^(library|project)\/[^#]*$/.test(row.url) && /^[A-Z]/.test(query);
 }
 
@@ -119,8 +122,10 @@ function search(query) {
     const needle = isPrefix ? ` ${term}` : ` ${term} `;
     return { needle, rarity: Math.log(1 + all.length / (1 + having(needle))) };
   });
+  // Many pages mention an operator, and the language reference defines it.
+  const weight = (row) => (symbols.length && row.url.startsWith(LANGUAGE) ? 1.5 : row.weight || 1);
   const ranked = (spare) => all
-    .map((row) => [score(row, needles, spare) * (row.weight || 1), row])
+    .map((row) => [score(row, needles, spare) * weight(row), row])
     .filter(([points]) => points > 0)
     .sort(([a], [b]) => b - a)
     .map(([, row]) => row);
