@@ -55,7 +55,7 @@ EXPECTED_STDERR = {
 
 
 def _has_session(blocks: list[Block]) -> bool:
-    """A console block after an unnamed program is no session, but that program's responses."""
+    """Ignore a console block after an unnamed program, which shows that program's responses."""
     return any(
         block.language == "console" and (before.language != "mesh" or bool(before.name))
         for before, block in zip([*blocks[:1], *blocks], blocks, strict=False)
