@@ -22,9 +22,10 @@ class Constant:
     paragraphs: list[str]
 
     def value(self) -> object:
-        """Import the module, and return the value of the assigned expression."""
+        """Return the value of the assigned expression."""
         code = compile(ast.Expression(self.expression), self.module, "eval")
-        return eval(code, vars(import_module(self.module)))
+        # Some modules need an extra, so import one only if the expression has names.
+        return eval(code, vars(import_module(self.module)) if code.co_names else {})
 
 
 def constants(path: Path) -> Iterator[Constant]:
