@@ -141,7 +141,7 @@ def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
     (certificates,) = (block.text for block in clusters if "openssl req" in block.text)
     (unit,) = blocks("ini")
     healthy = blocks("text")[0]
-    (refused,) = re.findall(r"`(failed: TLS error.*?)`", PAGE.read_text())
+    (refused,) = re.findall(r"`(TLS error.*?)`", PAGE.with_name("clusters.md").read_text())
     with reserved_ports(3) as (port, first, second):
         machine = Machine(tmp_path, port)
         machine.run(install)
@@ -178,6 +178,6 @@ def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
         for name, file in [("CA", "ca.pem"), ("CERT", "node1.pem"), ("KEY", "node1.key")]:
             one[f"MESH_TLS_{name}"] = file
         with machine.running(start, **other), machine.running(start, **one) as with_certificate:
-            expected = re.escape(f"handshake with discovery@127.0.0.2:{port} {refused}")
+            expected = re.escape(f"handshake with discovery@127.0.0.2:{port} failed: {refused}")
             read_until(with_certificate, expected)
             assert health(first, 0)["others"] == 0
